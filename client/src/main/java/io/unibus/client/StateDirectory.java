@@ -46,9 +46,8 @@ public final class StateDirectory implements AutoCloseable {
     /**
      * Opens a directory; creates it when it does not exist.
      *
-     * @param timeout how long to wait for a process of version 0.1, which does not share it, and later for another
-     *     reader of a saved position
-     * @throws StateDirectoryException when such a process still uses it, it is accessible to others than its owner, a
+     * @param timeout how long to wait for another reader of a saved position
+     * @throws StateDirectoryException when it is accessible to others than its owner, a
      *     newer unibus has written it, or it cannot be created or read
      */
     public static StateDirectory open(Path directory, Duration timeout) {
@@ -63,7 +62,7 @@ public final class StateDirectory implements AutoCloseable {
             Path roomsPath = path.resolve(rooms.getFileName());
             StateLocks locks = StateLocks.open(path, timeout);
             try {
-                format.claim(locks); // checks again: the process that had the lock may have been a newer one
+                format.claim(locks); // checks again, since a newer process may have claimed it meanwhile
             } catch (StateDirectoryException e) {
                 locks.close();
                 throw e;

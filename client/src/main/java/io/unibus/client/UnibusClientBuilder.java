@@ -175,7 +175,7 @@ public final class UnibusClientBuilder {
         return this;
     }
 
-    /** Reaches the bus only through {@code /bus} at the URL of a node, from 0.2 on. Replaces {@link #onlyNatsPort}. */
+    /** Reaches the bus only through {@code /bus} at the URL of a node. Replaces {@link #onlyNatsPort}. */
     public UnibusClientBuilder onlyWebSocket() {
         transports = EnumSet.of(BusTransport.WEBSOCKET);
         return this;

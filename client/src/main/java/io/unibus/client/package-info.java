@@ -28,8 +28,8 @@
  *   <li>{@code AmbiguousRoomException}: the node names a room for a subject, and another one was verified under that
  *       subject before; or a name is the id of one room and the subject of another. Give the id of the room that is
  *       meant, as the message says.
- *   <li>{@code StateDirectoryException}: another process reads from the same saved position, or one of version 0.1 uses
- *       the state directory; or that is damaged or open to others. End the other process; restore the directory with
+ *   <li>{@code StateDirectoryException}: another process reads from the same saved position; or the state directory
+ *       is damaged or open to others. End the other process; restore the directory with
  *       the seed; or begin with a new one, which trusts each room as first seen.
  *   <li>{@code OutdatedLibraryException}: the class path has a jnats or BouncyCastle that is too old; the message names
  *       the jar. Upgrade or exclude it.

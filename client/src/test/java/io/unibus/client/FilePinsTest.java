@@ -51,7 +51,7 @@ final class FilePinsTest {
     private StateLocks locks;
 
     @BeforeEach
-    void keepFourLinks() {
+    void keepFourLinks() throws IOException {
         room.joinBy(owner, bot.endpoint(), MemberRole.OWNER);
         room.rekeyBy(owner, random);
         room.leaveBy(bot);

@@ -36,7 +36,10 @@ final class ForgedLinks {
                 ChainDigests.members(members),
                 author,
                 last.time(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                before.rights(),
+                before.link().content().isResized());
         return RoomLink.sign(content, signer::sign);
     }
 
@@ -62,7 +65,10 @@ final class ForgedLinks {
                         content.membersDigest(),
                         content.author(),
                         content.time(),
-                        content.nonce()),
+                        content.nonce(),
+                        content.previousKey(),
+                        content.rights(),
+                        content.isResized()),
                 author::sign);
     }
 

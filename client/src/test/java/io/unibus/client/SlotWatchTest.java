@@ -28,11 +28,10 @@ final class SlotWatchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true,2,split,1", "false,2,split,1", "true,3,split,0", "true,2,other,0"})
-    void warnsOnlyWhenAllSlotsWaitForTheirOwnService(boolean isQueue, int slots, String awaited, int expected) {
+    @CsvSource({"2,split,1", "3,split,0", "2,other,0"})
+    void warnsOnlyWhenAllSlotsWaitForTheirOwnService(int slots, String awaited, int expected) {
         HistoryPolicy limits = new HistoryPolicy(Duration.ofHours(1), 8 << 20);
-        SimulatedRoom room =
-                world.addRoom(isQueue ? RoomPolicy.DEFAULT.withQueue(limits) : RoomPolicy.DEFAULT.withHistory(limits));
+        SimulatedRoom room = world.addRoom(RoomPolicy.DEFAULT.withQueue(limits));
         world.start(List.of(world.alice));
         List<String> warnings = new ArrayList<>();
         log.setFilter(record -> warnings.add(new SimpleFormatter().formatMessage(record)));

@@ -114,39 +114,18 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void processThatLocksTheWholeDirectoryIsWaitedFor() throws Exception {
-        StateDirectory.open(directory, Duration.ZERO).close();
-        Duration timeout = Duration.ofMillis(100);
-        Process user = startUser("lock-whole");
-        try (BufferedReader output = reader(user)) {
-            assertThat(output.readLine()).isEqualTo("locked true");
-            long begin = System.nanoTime();
-
-            assertThatExceptionOfType(StateDirectoryException.class)
-                    .isThrownBy(() -> StateDirectory.open(directory, timeout))
-                    .withMessageStartingWith("the state directory " + directory + " is in use by a process that")
-                    .matches(StateDirectoryException::isInUse);
-
-            assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(timeout.toNanos());
-            user.getOutputStream().close();
-            StateDirectory.open(directory, HangLimit.DURATION).close();
-        } finally {
-            end(user.destroyForcibly());
-        }
-    }
-
-    @Test
-    void wholeDirectoryCannotBeLockedUntilItsLastUserHasClosedIt() throws Exception {
+    void lockOutlastsAnotherUserOfTheDirectoryInItsProcess() throws Exception {
         StateDirectory first = StateDirectory.open(directory, Duration.ZERO);
         Path link = Files.createSymbolicLink(temporary.resolve("link"), directory);
         try (StateDirectory second = StateDirectory.open(link, Duration.ZERO)) {
+            PositionStore position = second.memory().positions(ROOM, "billing");
             first.close();
             first.close();
 
-            assertThat(answerOfAnotherProcess("lock-whole")).isEqualTo("locked false");
-            second.memory().join(ROOM);
+            assertThat(answerOfAnotherProcess("read")).contains("is in use");
+            position.close();
         }
-        assertThat(answerOfAnotherProcess("lock-whole")).isEqualTo("locked true");
+        assertThat(answerOfAnotherProcess("read")).startsWith("reading");
     }
 
     @Test

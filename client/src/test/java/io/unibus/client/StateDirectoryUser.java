@@ -4,9 +4,7 @@ import io.unibus.client.internal.state.PositionStore;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
 /** Another process that uses a state directory. Prints one line, and holds what it has until its input ends. */
@@ -16,15 +14,9 @@ final class StateDirectoryUser {
 
     private StateDirectoryUser() {}
 
-    /** Runs with a directory and one of {@code lock-whole}, {@code read} and {@code join}. */
+    /** Runs with a directory and either {@code read} or {@code join}. */
     public static void main(String[] arguments) throws IOException {
         Path directory = Path.of(arguments[0]);
-        if (arguments[1].equals("lock-whole")) { // as version 0.1 does
-            try (FileChannel lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.WRITE)) {
-                report("locked " + (lock.tryLock() != null));
-            }
-            return;
-        }
         try (StateDirectory state = StateDirectory.open(directory, Duration.ZERO)) {
             if (arguments[1].equals("join")) {
                 System.out.println("joining");

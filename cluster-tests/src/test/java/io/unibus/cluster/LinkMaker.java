@@ -111,7 +111,10 @@ final class LinkMaker {
                 ChainDigests.members(membersAfter(before, ordered)),
                 author.endpoint(),
                 Instant.now().truncatedTo(ChronoUnit.MILLIS),
-                Optional.empty());
+                Optional.empty(),
+                Optional.empty(),
+                before.rights(),
+                before.link().content().isResized());
         return RoomChange.of(RoomLink.sign(content, author::sign), keys);
     }
 

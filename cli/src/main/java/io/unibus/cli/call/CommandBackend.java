@@ -62,7 +62,7 @@ final class CommandBackend implements ServiceBackend {
 
     @Override
     public void run(ServiceTask task, ReplyOutput reply) throws IOException, InterruptedException {
-        if (!task.isInQueue()) {
+        if (task.job().isEmpty()) {
             runProcess(task, Optional.empty(), reply);
             return;
         }
@@ -95,7 +95,7 @@ final class CommandBackend implements ServiceBackend {
                 Runnable finishSteps = () -> socket.ifPresent(AttemptSocket::finishSteps);
                 CompletableFuture<IOException> bodyFailure = new CompletableFuture<>();
                 // A call that loses its body is cancelled anyway. The command of a job would wait for ever.
-                var unusedToo = task.job().map(job -> bodyFailure.thenRun(tree::end));
+                var unusedToo = socket.map(open -> bodyFailure.thenRun(tree::end));
                 DaemonThreads.start(
                         "serve-input", () -> feed(task.body(), tree.command().getOutputStream(), bodyFailure));
                 boolean isComplete = new CommandOutput(tree, pipe.source(), outputTimeout, finishSteps).copyTo(reply);

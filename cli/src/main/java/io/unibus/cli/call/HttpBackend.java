@@ -29,7 +29,7 @@ final class HttpBackend implements ServiceBackend {
         try (ForwardResponse response = forwarder.send(TaskRequests.of(task, target))) {
             int status = response.status();
             boolean isSuccess = status / 100 == 2;
-            if (!isSuccess && task.isInQueue()) {
+            if (!isSuccess && task.job().isPresent()) {
                 throw HttpFailures.inQueue(
                         status, response.field("Retry-After"), Clock.systemUTC().instant());
             }

@@ -11,8 +11,8 @@ interface ServiceBackend extends AutoCloseable {
      * Does a task, and writes each piece of the reply as it arrives. An interrupt ends it.
      *
      * @throws CallException with what the caller is told; its cause, if any, is for the operator alone
-     * @throws JobFailureException in a queue, to say whether and when the job is tried again
-     * @throws JobSleepException in a queue, when the job sleeps
+     * @throws JobFailureException for a job, to say whether and when the job is tried again
+     * @throws JobSleepException when the job sleeps
      * @throws BackendDownException when nothing was started
      * @throws IOException when the reply is not taken
      */

@@ -59,8 +59,8 @@ abstract class AttemptCommand extends BaseCommand {
         if (socket == null || socket.isEmpty()) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "this works only inside a command that `unibus serve --jobs` has started in a queue: "
-                            + AttemptSocket.VARIABLE + " is not set");
+                    "this works only inside a command that `unibus serve --jobs` has started: " + AttemptSocket.VARIABLE
+                            + " is not set");
         }
         try (SocketChannel serve = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
             String step = System.getenv(AttemptSocket.STEP_VARIABLE);

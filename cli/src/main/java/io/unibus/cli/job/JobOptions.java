@@ -69,8 +69,7 @@ final class JobOptions {
             names = "--inline-limit",
             paramLabel = "SIZE",
             converter = ArgumentConverters.ToByteLimit.class,
-            description =
-                    "In a queue, store a larger content as a file, which only its worker downloads. Default: 896KiB.")
+            description = "Store a larger content as a file, which only its worker downloads. Default: 896KiB.")
     private @Nullable Long inlineLimit;
 
     @Mixin

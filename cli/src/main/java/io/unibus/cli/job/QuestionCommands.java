@@ -223,7 +223,7 @@ final class QuestionCommands {
             description = {
                 "Have an open question asked anew, such as for a member with a new key.",
                 "",
-                "Only an owner may. The next worker looks the allowed names up again, and gives the question a new id and a new time-out. Workers of 0.5.0 ignore the request."
+                "Only an owner may. The next worker looks the allowed names up again, and gives the question a new id and a new time-out."
             },
             footer = {"", "Examples:", "  unibus job ask-again team.jobs 3fa9c1"})
     static final class AskAgain extends OneQuestionCommand {

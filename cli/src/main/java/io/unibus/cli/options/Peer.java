@@ -29,7 +29,7 @@ public record Peer(
         NodeAddress node,
         Supplier<Path> state,
         UnaryOperator<UnibusClientBuilder> transport) {
-    /** Longest wait for a command of version 0.1 that uses the same state directory. */
+    /** The longest wait for another reader of a saved position. */
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
 
     /** Creates a peer that chooses its way to the bus by itself. */

@@ -5,12 +5,8 @@ import io.unibus.protocol.internal.queue.QueueSizes;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * The effects of a resize, in words for the owner who confirms it.
- *
- * @param isFirst whether older peers can still use the room
- */
-record ResizePlan(boolean isQueue, boolean isFirst, HistoryPolicy before, HistoryPolicy after) {
+/** The effects of a resize, in words for the owner who confirms it. */
+record ResizePlan(boolean isQueue, HistoryPolicy before, HistoryPolicy after) {
     boolean deletes() {
         return isSmaller() || isShorter();
     }
@@ -43,10 +39,6 @@ record ResizePlan(boolean isQueue, boolean isFirst, HistoryPolicy before, Histor
                             ? "failed jobs, results and keys are deleted if their job has ended more than "
                                     + after.ageText() + " ago"
                             : "messages that are older than " + after.ageText() + " are deleted");
-        }
-        if (isFirst) {
-            lines.add(
-                    "peers with unibus 0.6.0 or earlier can no longer use the room, and the nodes cannot go back to such a release");
         }
         return lines;
     }

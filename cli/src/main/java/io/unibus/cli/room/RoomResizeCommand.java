@@ -27,7 +27,7 @@ import picocli.CommandLine.ParameterException;
         description = {
             "Change the limits of a queue or a history, while its programs run.",
             "",
-            "Its jobs, keys, values and conversations stay. The size of a queue only grows. Members with unibus 0.6.0 or earlier can no longer use the room afterwards. Only an owner may do it. The command asks at a terminal, and a script needs --yes to lower a limit."
+            "Its jobs, keys, values and conversations stay. The size of a queue only grows. Only an owner may do it. The command asks at a terminal, and a script needs --yes to lower a limit."
         },
         footer = {"", "Example:", "  unibus room resize team.jobs --history-bytes 256M --history 30d"})
 final class RoomResizeCommand extends OneRoomCommand {
@@ -68,7 +68,7 @@ final class RoomResizeCommand extends OneRoomCommand {
         boolean isQueue = chain.policy().isQueue();
         return chain.policy()
                 .history()
-                .map(before -> new ResizePlan(isQueue, !chain.link().content().isResized(), before, wanted(before)))
+                .map(before -> new ResizePlan(isQueue, before, wanted(before)))
                 .filter(plan ->
                         chain.isOwner(identity.endpoint()) && !plan.after().equals(plan.before()))
                 .filter(plan ->
@@ -94,7 +94,7 @@ final class RoomResizeCommand extends OneRoomCommand {
     /** Refuses to lower a limit that another owner has raised since the plan was shown. */
     private HistoryPolicy changed(HistoryPolicy present, Optional<HistoryPolicy> shown) {
         HistoryPolicy next = wanted(present);
-        if (shown.filter(present::equals).isEmpty() && new ResizePlan(false, false, present, next).deletes()) {
+        if (shown.filter(present::equals).isEmpty() && new ResizePlan(false, present, next).deletes()) {
             throw new FatalException(
                     ExitCode.TRY_AGAIN,
                     "another owner has just set the limits to " + ResizePlan.describe(present)

@@ -81,7 +81,7 @@ final class RoomUsage {
         }
     }
 
-    /** Adds whether its only room, a queue, has flows. */
+    /** Adds to the JSON whether its only room, a queue, has children, signals and values. */
     void showFlows(boolean hasFlows) {
         flows = Optional.of(hasFlows);
     }
@@ -120,7 +120,7 @@ final class RoomUsage {
         Stream<String> own = hasColumns ? Stream.of("HISTORY", "MESSAGES", "REPLICAS") : Stream.empty();
         Stream<String> kind = hasKinds ? Stream.of("KIND") : Stream.empty();
         Stream<String> need = needs.isEmpty() ? Stream.empty() : Stream.of("NEEDS");
-        return Stream.of(Stream.of(first), own, kind, need, flows.map(known -> "FLOWS").stream())
+        return Stream.of(Stream.of(first), own, kind, need)
                 .flatMap(part -> part)
                 .toArray(String[]::new);
     }
@@ -134,7 +134,7 @@ final class RoomUsage {
         Stream<String> need = needs.isEmpty()
                 ? Stream.empty()
                 : Stream.of(upkeepOf(room).map(known -> known.need().toString()).orElse("?"));
-        return Stream.of(Stream.of(first), own.stream(), kind, need, flows.map(has -> has ? "yes" : "no").stream())
+        return Stream.of(Stream.of(first), own.stream(), kind, need)
                 .flatMap(part -> part)
                 .toArray();
     }

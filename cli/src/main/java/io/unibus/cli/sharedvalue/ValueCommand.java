@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Read and write the named values of a queue, such as settings and counters.",
             "",
-            "Values need a queue with --flows: see `unibus room upgrade`. Each member can read all values."
+            "Values need a queue. Each member can read all values."
         },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {

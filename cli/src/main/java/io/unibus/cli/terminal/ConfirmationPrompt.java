@@ -41,10 +41,6 @@ public final class ConfirmationPrompt {
         }
     }
 
-    public boolean isAnswered() {
-        return yes;
-    }
-
     private static String readAnswer() {
         try {
             String line = new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset())).readLine();

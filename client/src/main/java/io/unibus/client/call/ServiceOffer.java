@@ -3,7 +3,7 @@ package io.unibus.client.call;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
-import io.unibus.protocol.message.JobRecord;
+import io.unibus.protocol.message.JobLimits;
 import io.unibus.protocol.message.MessageLimits;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class ServiceOffer {
         boolean dropsOldResults;
         boolean hasErrorDetails;
         boolean parksAtOnce;
-        int inlineLimit = JobRecord.MAX_CONTENT_BYTES;
+        int inlineLimit = JobLimits.MAX_CONTENT_BYTES;
     }
 
     private final String name;
@@ -104,7 +104,7 @@ public final class ServiceOffer {
 
     /**
      * Limits the jobs of this service that start within a period, over all workers. Retries count too. Give each worker the same
-     * limit. It needs a queue, and is not for calls.
+     * limit. It is for jobs, and not for calls.
      */
     public ServiceOffer rateLimit(int starts, Duration period) {
         return with(next -> next.rateLimit = Optional.of(new StartRate(starts, period)));
@@ -145,7 +145,7 @@ public final class ServiceOffer {
      * is 896 KiB. It has no effect on calls, or in a room that is no queue.
      */
     public ServiceOffer inlineLimit(long bytes) {
-        return with(next -> next.inlineLimit = QueueLimits.requireInlineLimit(bytes, JobRecord.MAX_CONTENT_BYTES));
+        return with(next -> next.inlineLimit = QueueLimits.requireInlineLimit(bytes, JobLimits.MAX_CONTENT_BYTES));
     }
 
     public long inlineLimit() {

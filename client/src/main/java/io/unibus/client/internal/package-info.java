@@ -55,7 +55,7 @@
  *   <li>the monitor of {@code RoomOutbox}; of {@code HistorySender}: the unsent messages; the frame that awaits its
  *       receipt.
  *   <li>{@code CallLock}: all calls and the presence of a room; taken before the monitor of {@code ChainUpdater}.
- *   <li>the monitor of {@code LiveLedger}; of {@code JobLedger}: all jobs of a queue; of a room with history.
+ *   <li>the monitor of {@code LiveLedger}: all jobs of a queue.
  *   <li>the monitor of {@code SerialTask}: its state. What only one task uses needs no lock, such as cursors and
  *       unconfirmed frames.
  *   <li>{@code NatsLink#flushing}: one ping at a time; held while its answer is awaited.

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** One message to an agent, and what the agent did about it. Immutable. Only the library implements this interface, and it may gain default methods. */
+/** One message to an agent, and what the agent did about it. Immutable. Only the library implements this interface. */
 public interface ConversationTurn {
     /** The states of a turn. */
     enum State {

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The content of a job or of a result. In a queue, one of more than its inline limit is stored as a file. Immutable. */
+/** The content of a job or of a result. One of more than its inline limit is stored as a file. Immutable. */
 public final class JobContent {
 
     private final MessageType type;

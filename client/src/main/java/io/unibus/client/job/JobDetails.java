@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A job of a queue at one moment. Immutable. Only the library implements this interface, and it may gain default methods. */
+/** A job of a queue at one moment. Immutable. Only the library implements this interface. */
 public interface JobDetails {
     /**
      * The error of one attempt.
@@ -62,27 +62,17 @@ public interface JobDetails {
     List<AttemptError> errors();
 
     /** Returns the id of the job that has spawned it. */
-    default Optional<String> parent() {
-        return Optional.empty();
-    }
+    Optional<String> parent();
 
     /** Returns its children, in the order in which they were spawned. */
-    default List<ChildInfo> children() {
-        return List.of();
-    }
+    List<ChildInfo> children();
 
     /** Returns its signals, oldest first. */
-    default List<SignalInfo> signals() {
-        return List.of();
-    }
+    List<SignalInfo> signals();
 
     /** Returns what a delayed job waits for. Its {@link #due} is then the time-out, and empty if the wait has none. */
-    default Optional<WaitReason> waitsFor() {
-        return Optional.empty();
-    }
+    Optional<WaitReason> waitsFor();
 
     /** Returns the name of the signal that it waits for. */
-    default Optional<String> awaitedSignal() {
-        return Optional.empty();
-    }
+    Optional<String> awaitedSignal();
 }

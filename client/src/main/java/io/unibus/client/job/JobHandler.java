@@ -7,8 +7,8 @@ import io.unibus.client.ClientListener;
 @FunctionalInterface
 public interface JobHandler {
     /**
-     * Called when an attempt of a job starts. The job is done when this returns. When this throws, a queue tries the job again
-     * after a backoff, and a room with history fails it for good. The thread is interrupted when the attempt {@linkplain
+     * Called when an attempt of a job starts. The job is done when this returns. When this throws, the queue tries the job again
+     * after a backoff. The thread is interrupted when the attempt {@linkplain
      * IncomingJob#isCancelled is cancelled}; the outcome of such an attempt does not count.
      *
      * @throws JobFailureException to fail for good, or to say when to try again

@@ -5,7 +5,7 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
-import io.unibus.protocol.message.JobRecord;
+import io.unibus.protocol.message.JobLimits;
 import io.unibus.protocol.message.MessageLimits;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  */
 public final class JobRequest {
     /** The most bytes of a job's content or result that a record holds: 896 KiB. A queue stores larger ones as files. */
-    public static final int MAX_BYTES = JobRecord.MAX_CONTENT_BYTES;
+    public static final int MAX_BYTES = JobLimits.MAX_CONTENT_BYTES;
 
     private static final Duration DEFAULT_LEASE = Duration.ofSeconds(60);
     private static final int DEFAULT_ATTEMPTS = 5;
@@ -95,7 +95,7 @@ public final class JobRequest {
         return content(JobContent.ofJson(codec, value));
     }
 
-    /** Sets the content to a copy. More than {@link #MAX_BYTES} need a queue. */
+    /** Sets the content to a copy. */
     public JobRequest bytes(MessageType type, byte[] bytes) {
         return content(JobContent.of(type, bytes.clone()));
     }
@@ -116,7 +116,7 @@ public final class JobRequest {
      * key at the same moment may make two jobs.
      */
     public JobRequest key(String name) {
-        return with(next -> next.key = Optional.of(JobRecord.requireKey(name)));
+        return with(next -> next.key = Optional.of(JobLimits.requireKey(name)));
     }
 
     /**
@@ -136,15 +136,15 @@ public final class JobRequest {
      * worker that lives renews its lease.
      */
     public JobRequest lease(Duration silence) {
-        return with(next -> next.lease = JobRecord.requireLease(silence));
+        return with(next -> next.lease = JobLimits.requireLease(silence));
     }
 
     /** Sets how often the job is tried, from 1 to 1,000. In a room that is no queue, only a lost worker leads to another attempt. */
     public JobRequest attempts(int most) {
-        return with(next -> next.attempts = JobRecord.requireAttempts(most));
+        return with(next -> next.attempts = JobLimits.requireAttempts(most));
     }
 
-    /** Lets the job wait for this long after its submission, in place of {@link #at(Instant)}. Needs a queue. */
+    /** Lets the job wait for this long after its submission, in place of {@link #at(Instant)}. */
     public JobRequest delay(Duration wait) {
         return with(next -> {
             next.delay = Optional.of(QueueLimits.requireDelay(wait));
@@ -152,7 +152,7 @@ public final class JobRequest {
         });
     }
 
-    /** Lets the job wait until a time, in place of {@link #delay(Duration)}. A time in the past means now. Needs a queue. */
+    /** Lets the job wait until a time, in place of {@link #delay(Duration)}. A time in the past means now. */
     public JobRequest at(Instant time) {
         return with(next -> {
             next.at = Optional.of(QueueLimits.requireTime(time));
@@ -160,30 +160,30 @@ public final class JobRequest {
         });
     }
 
-    /** Sets the priority, from -1,000,000 to 1,000,000. Higher ones start first, and the default is 0. Needs a queue. */
+    /** Sets the priority, from -1,000,000 to 1,000,000. Higher ones start first, and the default is 0. */
     public JobRequest priority(int priority) {
         return with(next -> next.priority = QueueLimits.requirePriority(priority));
     }
 
-    /** Puts the job into a group of its service, whose jobs run one at a time and in the order of their submission. Needs a queue. */
+    /** Puts the job into a group of its service, whose jobs run one at a time and in the order of their submission. */
     public JobRequest group(String name) {
         return with(next -> next.group = Optional.of(QueueLimits.requireName("group", name)));
     }
 
-    /** Limits each run of the handler. After that time it is interrupted, and the attempt fails as {@code time-limit}. Needs a queue. */
+    /** Limits each run of the handler. After that time it is interrupted, and the attempt fails as {@code time-limit}. */
     public JobRequest timeLimit(Duration limit) {
         return with(next -> next.timeLimit = Optional.of(QueueLimits.requirePeriod("time-limit", limit)));
     }
 
     /**
      * Sets the delay after the first failed attempt, 1 s by default. Later delays double up to one hour, and each varies by a
-     * quarter. A first delay of more than an hour stays as it is. Needs a queue.
+     * quarter. A first delay of more than an hour stays as it is.
      */
     public JobRequest backoff(Duration first) {
         return with(next -> next.backoff = Optional.of(QueueLimits.requirePeriod("backoff", first)));
     }
 
-    /** Sets a header, such as {@code traceparent}, with the limits of {@link CallRequest#header}. Needs a queue. */
+    /** Sets a header, such as {@code traceparent}, with the limits of {@link CallRequest#header}. */
     public JobRequest header(String name, String value) {
         Map<String, String> headers = new HashMap<>(options.headers);
         headers.put(name.toLowerCase(Locale.ROOT), value);

@@ -5,7 +5,7 @@ import io.unibus.protocol.chain.MemberName;
 import java.time.Instant;
 import java.util.Optional;
 
-/** A schedule of a queue at one moment. Immutable. Only the library implements this interface, and it may gain default methods. */
+/** A schedule of a queue at one moment. Immutable. Only the library implements this interface. */
 public interface JobSchedule {
     String name();
 

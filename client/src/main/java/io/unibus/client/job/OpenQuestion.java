@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /**
  * A question for which a job waits, as its worker has signed it. Its texts may come from a model, so escape them before you show them.
- * Immutable. Only the library implements this interface, and it may gain default methods.
+ * Immutable. Only the library implements this interface.
  */
 public interface OpenQuestion {
     /** Returns the digest of the whole question, which the signature of an answer covers. */

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The counts of a queue at one moment. Immutable. Only the library implements these interfaces, and they may gain default methods. */
+/** The counts of a queue at one moment. Immutable. Only the library implements these interfaces. */
 public interface QueueStats {
     /** The counts of one service. The totals begin anew when it has had no job for the room's {@code max_age}. */
     interface ServiceStats {

@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * The conversations of the agents in a queue with flows. A conversation has the turns of one service and one group of jobs. Thread-safe.
- * Only the library implements these interfaces, and they may gain default methods.
+ * The conversations of the agents in a queue. A conversation has the turns of one service and one group of jobs. Thread-safe.
+ * Only the library implements these interfaces.
  */
 public interface RoomConversations {
     /** A conversation without its turns. Immutable. */

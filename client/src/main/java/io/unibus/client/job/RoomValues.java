@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The named values of a queue with flows. A value has at most 64 KiB, and stays until it is deleted. A name has 1 to 256
+ * The named values of a queue. A value has at most 64 KiB, and stays until it is deleted. A name has 1 to 256
  * characters. Each read sees all writes that were acknowledged before it began. Thread-safe.
  *
- * <p>In a queue without flows, each method throws a {@link ProblemException} with {@code queue-not-upgraded}. A write needs the
+ * <p>In an older queue that lacks values, each method throws a {@link ProblemException} with {@code queue-not-upgraded}. A write needs the
  * right {@code send}. It can fail as {@code queue-full}, and with an {@link OutcomeUnknownException}.
  */
 public interface RoomValues {

@@ -18,11 +18,9 @@ public final class UnstoredJobs {
     private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
 
     public void add(IncomingJob job, ProgramState program) {
-        if (job instanceof SettlingJob settling) {
-            Entry entry = new Entry(job.id(), job.service(), program, settling.settled());
-            entries.add(entry);
-            var unused = entry.settled().thenRun(() -> entries.remove(entry));
-        }
+        Entry entry = new Entry(job.id(), job.service(), program, ((SettlingJob) job).settled());
+        entries.add(entry);
+        var unused = entry.settled().thenRun(() -> entries.remove(entry));
     }
 
     /** Waits for the present jobs of some programs, and gives those that are still not stored after a time. It may complete with a lock. */

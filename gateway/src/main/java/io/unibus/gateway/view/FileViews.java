@@ -51,8 +51,7 @@ public final class FileViews {
         if (content.fileId().isPresent() && !takesFiles) {
             throw new CallException(
                     CallException.TOO_LARGE,
-                    "the content is the stored file " + content.fileId().get()
-                            + ": upgrade the unibus package, or give takes_files");
+                    "the content is the stored file " + content.fileId().get() + ": give takes_files");
         }
         return reference(content).orElseGet(() -> new Content(content.type(), content.bytes()).toJson());
     }

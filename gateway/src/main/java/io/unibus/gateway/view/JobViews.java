@@ -96,10 +96,8 @@ public final class JobViews {
                 .with("attempt", job.attempt())
                 .with("submitter", job.submitter().nkey())
                 .withOptional("submitter_name", job.submitterName().map(MemberName::value))
-                .with("headers", JsonViews.headers(job.headers()));
-        if (job instanceof RunHost.Provider provider) {
-            fields = fields.with("stored_steps", provider.host().steps(0).size());
-        }
+                .with("headers", JsonViews.headers(job.headers()))
+                .with("stored_steps", ((RunHost.Provider) job).host().steps(0).size());
         return new Item(
                 fields.withAll(FileViews.content(content, takesFiles)),
                 content.fileId().isPresent() ? 0 : (int) content.size());

@@ -46,7 +46,6 @@ final class ClientLayersTest {
             "presence",
             "call",
             "run",
-            "job",
             "queue.log",
             "queue.question",
             "queue.story",
@@ -54,7 +53,7 @@ final class ClientLayersTest {
             "queue.conversation",
             "queue.worker",
             "queue",
-            "job.history",
+            "salvage",
             "file",
             "room");
 
@@ -99,22 +98,6 @@ final class ClientLayersTest {
                         .map(name -> name.substring(INTERNAL.length()))
                         .distinct())
                 .containsExactlyInAnyOrderElementsOf(LAYERS);
-    }
-
-    @Test
-    void jobsInAHistoryNeedNoEngineOfAQueue() {
-        noClasses()
-                .that()
-                .resideInAPackage(INTERNAL + "job..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage(
-                        INTERNAL + "queue",
-                        INTERNAL + "queue.ledger",
-                        INTERNAL + "queue.log",
-                        INTERNAL + "queue.worker")
-                .because("a change to queues must not change the rules that released workers follow")
-                .check(MODULE);
     }
 
     @Test

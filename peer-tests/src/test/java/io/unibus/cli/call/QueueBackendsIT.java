@@ -252,7 +252,7 @@ final class QueueBackendsIT {
     }
 
     private static JobRequest work(String service, ServiceBackend backend) {
-        jobs.work(service, new BackendHandler(backend, notice -> {})::workInQueue);
+        jobs.work(service, new BackendHandler(backend, notice -> {})::work);
         return JobRequest.to(service).backoff(Duration.ofMillis(1));
     }
 

@@ -28,6 +28,7 @@ import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberRights;
 import io.unibus.testsupport.HangLimit;
@@ -115,11 +116,7 @@ final class RightsIT {
         asAlice("room delete work --yes", node);
 
         RoomId queue = new Rooms(node.client(alice()), alice())
-                .createUpgradedQueue(
-                        Optional.empty(),
-                        new HistoryPolicy(Duration.ofHours(1), 1 << 20),
-                        Optional.empty(),
-                        MemberRights.ALL)
+                .create(Optional.empty(), RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 1 << 20)))
                 .roomId();
         asAlice("room allow " + queue + " --members-may read", node);
         try (UnibusClient owner = connect(node, alice(), Optional.empty());

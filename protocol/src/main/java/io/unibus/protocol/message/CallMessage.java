@@ -66,6 +66,6 @@ public sealed interface CallMessage {
     /** Asks for everything that is not acknowledged. */
     record Again(CallId call) implements CallMessage {}
 
-    /** Tells the caller that the handler stands still. It is no sign of life, and callers up to 0.4.0 ignore it. */
+    /** Tells the caller that the handler stands still. It is no sign of life. */
     record Suspended(CallId call) implements CallMessage {}
 }

@@ -6,15 +6,12 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A record of a queue of jobs, as {@code docs/internals/job-records.md} specifies. Arrays are not copied.
+ * A record of the jobs that releases up to 0.7.0 stored in a history, as {@code docs/internals/job-records.md} specifies. Arrays are not copied.
  * A ticket is a random number below 2^53 by which a sender recognizes its own job or attempt.
- * A method that requires something throws {@link MalformedException}, or returns its argument.
+ * Each constructor throws {@link MalformedException} for a field out of range.
  */
 @SuppressWarnings("ArrayRecordComponent")
 public sealed interface JobRecord {
-    /** The maximum size of a job's content and of its result, which leaves space for the other fields in a message. */
-    int MAX_CONTENT_BYTES = 896 * 1024;
-
     /** A job. Its id, like that of each record, consists of its sender and its message's id. */
     record Job(
             long ticket,
@@ -27,10 +24,10 @@ public sealed interface JobRecord {
             implements JobRecord {
         public Job {
             MessageLimits.requireService(service);
-            requireLease(lease);
-            requireAttempts(attempts);
-            key.ifPresent(JobRecord::requireKey);
-            requireContent(content);
+            JobLimits.requireLease(lease);
+            JobLimits.requireAttempts(attempts);
+            key.ifPresent(JobLimits::requireKey);
+            JobLimits.requireContent(content);
         }
     }
 
@@ -56,40 +53,8 @@ public sealed interface JobRecord {
         public Done {
             requireId(job);
             error.ifPresent(MessageLimits::requireCode);
-            requireContent(content);
+            JobLimits.requireContent(content);
         }
-    }
-
-    static byte[] requireContent(byte[] content) {
-        if (content.length > MAX_CONTENT_BYTES) {
-            throw new MalformedException(
-                    "job",
-                    "it has " + content.length + " bytes, more than " + MAX_CONTENT_BYTES
-                            + ": send a place to fetch them from");
-        }
-        return content;
-    }
-
-    static String requireKey(String key) {
-        boolean hasLoneSurrogate = key.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE);
-        if (key.isEmpty() || key.length() > 256 || hasLoneSurrogate) {
-            throw new MalformedException("job-key", "the key of a job has 1 to 256 characters of Unicode");
-        }
-        return key;
-    }
-
-    static Duration requireLease(Duration lease) {
-        if (lease.compareTo(Duration.ofSeconds(1)) < 0 || lease.compareTo(Duration.ofDays(1)) > 0) {
-            throw new MalformedException("lease", "the lease of a job is from 1 s to 24 h");
-        }
-        return lease;
-    }
-
-    static int requireAttempts(int attempts) {
-        if (attempts < 1 || attempts > 1_000) {
-            throw new MalformedException("attempts", "a job has 1 to 1000 attempts, not " + attempts);
-        }
-        return attempts;
     }
 
     private static void requireId(String id) {

@@ -14,9 +14,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the encoding of job records. Long variant, with damaged records: {@code -Dunibus.fuzz.jobs=10000000}. */
+/** Tests the decoding of job records. Long variant, with damaged records: {@code -Dunibus.fuzz.jobs=10000000}. */
 final class JobRecordCodecTest {
     private static final MessageType TYPE = new MessageType("t");
     private static final List<JobRecord> RECORDS = List.of(
@@ -25,78 +26,69 @@ final class JobRecordCodecTest {
             new JobRecord.Done("j", 9, Optional.empty(), TYPE, new byte[] {3}),
             new JobRecord.Done("j", 9, Optional.of("e"), TYPE, new byte[0]));
 
+    private static final List<FrameMessage> MESSAGES = List.of(
+            message(
+                    "unibus/job",
+                    "00080000000000000007" + "000173" + "0008000000000000ea60" + "00080000000000000005" + "00016b"
+                            + "000174" + "00080000000000000002" + "0102"),
+            message("unibus/claim", "00016a" + "00080000000000000009" + "000170"),
+            message(
+                    "unibus/done",
+                    "00016a" + "00080000000000000009" + "0000" + "000174" + "00080000000000000001" + "03"),
+            message("unibus/done", "00016a" + "00080000000000000009" + "000165" + "000174" + "00080000000000000000"));
+
+    private static FrameMessage message(String type, String hex) {
+        return FrameMessage.wrap(new MessageType(type), HexFormat.of().parseHex(hex));
+    }
+
+    private static void assertAreTheRecords(Stream<FrameMessage> messages) {
+        assertThat(messages.map(message -> JobRecordCodec.decode(message).orElseThrow()))
+                .usingRecursiveFieldByFieldElementComparator()
+                .containsExactlyElementsOf(RECORDS);
+    }
+
     @Test
     void recordsHaveTheSpecifiedBytes() {
-        assertThat(RECORDS.stream()
-                        .map(JobRecordCodec::encode)
-                        .map(message -> message.type() + " " + HexFormat.of().formatHex(message.bytes())))
-                .containsExactly(
-                        "unibus/job 00080000000000000007" + "000173" + "0008000000000000ea60" + "00080000000000000005"
-                                + "00016b" + "000174" + "00080000000000000002" + "0102",
-                        "unibus/claim 00016a" + "00080000000000000009" + "000170",
-                        "unibus/done 00016a" + "00080000000000000009" + "0000" + "000174" + "00080000000000000001"
-                                + "03",
-                        "unibus/done 00016a" + "00080000000000000009" + "000165" + "000174" + "00080000000000000000");
+        assertAreTheRecords(MESSAGES.stream());
     }
 
     @Test
     void trailingFieldsAndOtherTypesAreIgnored() {
-        for (JobRecord record : RECORDS) {
-            FrameMessage message = JobRecordCodec.encode(record);
-            byte[] longer = Arrays.copyOf(message.bytes(), message.length() + 4);
-
-            assertThat(JobRecordCodec.decode(FrameMessage.wrap(message.type(), longer))
-                            .map(JobRecordCodec::encode))
-                    .contains(message);
-            assertThat(JobRecordCodec.decode(FrameMessage.wrap(TYPE, longer))).isEmpty();
-        }
-    }
-
-    @Test
-    void theLargestJobFitsIntoAMessage() {
-        String name = "n".repeat(64);
-        FrameMessage message = JobRecordCodec.encode(new JobRecord.Job(
-                (1L << 53) - 1,
-                name,
-                Duration.ofDays(1),
-                1_000,
-                Optional.of("\u20ac".repeat(256)),
-                new MessageType(name),
-                new byte[JobRecord.MAX_CONTENT_BYTES]));
-
-        assertThat(JobRecordCodec.decode(message).map(JobRecordCodec::encode)).contains(message);
+        assertAreTheRecords(MESSAGES.stream()
+                .map(message ->
+                        FrameMessage.wrap(message.type(), Arrays.copyOf(message.bytes(), message.length() + 4))));
+        assertThat(JobRecordCodec.decode(FrameMessage.wrap(TYPE, MESSAGES.get(0).bytes())))
+                .isEmpty();
     }
 
     @Test
     void valuesOutOfRangeAreRefused() {
         List<Runnable> checks = List.of(
-                () -> JobRecord.requireContent(new byte[JobRecord.MAX_CONTENT_BYTES + 1]),
-                () -> JobRecord.requireKey(""),
-                () -> JobRecord.requireKey("k".repeat(257)),
-                () -> JobRecord.requireKey("\ud800"),
-                () -> JobRecord.requireLease(Duration.ofMillis(999)),
-                () -> JobRecord.requireLease(Duration.ofHours(25)),
-                () -> JobRecord.requireAttempts(0),
-                () -> JobRecord.requireAttempts(1_001));
+                () -> JobLimits.requireContent(new byte[JobLimits.MAX_CONTENT_BYTES + 1]),
+                () -> JobLimits.requireKey(""),
+                () -> JobLimits.requireKey("k".repeat(257)),
+                () -> JobLimits.requireKey("\ud800"),
+                () -> JobLimits.requireLease(Duration.ofMillis(999)),
+                () -> JobLimits.requireLease(Duration.ofHours(25)),
+                () -> JobLimits.requireAttempts(0),
+                () -> JobLimits.requireAttempts(1_001));
 
         checks.forEach(check -> assertThatThrownBy(check::run).isInstanceOf(MalformedException.class));
     }
 
     @Test
-    void aDamagedRecordIsMalformedOrSurvivesEncoding() {
+    void aDamagedRecordIsMalformedOrKeepsItsKind() {
         AtomicInteger malformed = new AtomicInteger();
         int cases = FuzzCases.run("unibus.fuzz.jobs", 20_000, random -> {
-            FrameMessage whole = JobRecordCodec.encode(RECORDS.get(random.nextInt(RECORDS.size())));
-            JobRecord read;
+            int index = random.nextInt(MESSAGES.size());
+            FrameMessage whole = MESSAGES.get(index);
             try {
-                read = JobRecordCodec.decode(FrameMessage.wrap(whole.type(), DamagedBytes.of(whole.bytes(), random)))
-                        .orElseThrow();
+                assertThat(JobRecordCodec.decode(
+                                FrameMessage.wrap(whole.type(), DamagedBytes.of(whole.bytes(), random))))
+                        .containsInstanceOf(RECORDS.get(index).getClass());
             } catch (MalformedException e) {
                 malformed.incrementAndGet();
-                return;
             }
-            FrameMessage again = JobRecordCodec.encode(read);
-            assertThat(JobRecordCodec.decode(again).map(JobRecordCodec::encode)).contains(again);
         });
 
         assertThat(malformed).hasValueBetween(cases / 10, cases - cases / 20);

@@ -54,7 +54,7 @@ final class WebSocketHandshake {
 
     private static String meaningOf(String status) {
         return switch (status) {
-            case "404" -> ": nodes have /bus from 0.2 on";
+            case "404" -> ": a proxy must pass on the path /bus";
             case "400", "426" -> ": a proxy must pass on the headers Upgrade and Connection";
             case "429" -> ": it has too many connections from here";
             case "502", "503", "504" -> ": the node is not ready, or has too many connections";

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The running calls and the tickets that a line of waiting calls has at one worker. A worker that takes no tickets, as those of
- * 0.2.0, is tried again with backoff. Guarded by the {@code CallLock}.
+ * The running calls and the tickets that a line of waiting calls has at one worker. A worker that takes no ticket, as from a
+ * caller that it does not allow, is tried again with backoff. Guarded by the {@code CallLock}.
  */
 final class WorkerSeat {
     private static final long FIRST_DELAY = Duration.ofMillis(20).toNanos();

@@ -193,7 +193,7 @@ public final class RoomChains {
         return new ProblemException(
                 422,
                 NOT_ADOPTED,
-                "Room " + room + " has no signed chain of members yet, like all rooms of programs for version 0.0: an"
+                "Room " + room + " has no signed chain of members yet, like all rooms that version 0.0 has stored: an"
                         + " owner adds one with `unibus room adopt " + room + "`.");
     }
 

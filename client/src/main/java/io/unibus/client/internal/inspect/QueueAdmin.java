@@ -1,6 +1,5 @@
 package io.unibus.client.internal.inspect;
 
-import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import java.util.List;
@@ -9,17 +8,13 @@ import java.util.Set;
 
 /** Explains the state of a queue, and changes many of its jobs at once. Each method reads the log to its end. Thread-safe. */
 public interface QueueAdmin {
-    /** The jobs of a room that may be a queue. */
+    /** Each {@link JobQueue} of the library. */
     interface Provider {
         QueueAdmin admin();
     }
 
-    /** @throws io.unibus.client.ProblemException {@code room-not-a-queue} */
     static QueueAdmin of(JobQueue jobs) {
-        if (jobs instanceof Provider provider) {
-            return provider.admin();
-        }
-        throw QueueLimits.needsQueue("filters by state and service");
+        return ((Provider) jobs).admin();
     }
 
     /**

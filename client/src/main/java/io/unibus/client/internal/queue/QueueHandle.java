@@ -6,8 +6,6 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.job.ResultWaiters;
-import io.unibus.client.internal.job.SlotWatch;
 import io.unibus.client.internal.queue.ledger.ChildOrigin;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;

@@ -48,7 +48,6 @@ import java.util.stream.Stream;
 
 /** The jobs and schedules that are left of a queue. It holds no contents, but reads them again for the copy. Immutable. */
 public final class QueueSalvage implements JobSalvage {
-    private static final String KEY_PREFIX = "salvaged-";
     private static final String CONTENT_MISSING = "content-missing";
 
     private final QueueHost host;

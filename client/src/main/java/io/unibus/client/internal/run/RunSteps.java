@@ -80,7 +80,7 @@ public final class RunSteps {
 
     /** Returns a run for a child process. It keeps its slot while it waits, since an idle process is expensive. Interrupts cancel nothing. */
     public static RunSteps forProcess(IncomingJob job) {
-        RunHost host = job instanceof RunHost.Provider provider ? provider.host() : new DeferringHost(job);
+        RunHost host = ((RunHost.Provider) job).host();
         host.keepSlot(PROCESS_IDLE_TIME);
         return new RunSteps(job, host, /* interruptsCancel= */ false);
     }

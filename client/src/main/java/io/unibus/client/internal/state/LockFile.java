@@ -13,8 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The file {@code lock} of a state directory, of which each process that uses the directory locks the first byte, shared.
- * Version 0.1 locks the whole file, so the two exclude each other. The other bytes are the locks of {@link StateLocks}.
+ * The file {@code lock} of a state directory, whose bytes are the locks of {@link StateLocks}.
  *
  * <p>POSIX releases all locks of a process on a file when it closes any handle of that file. So all users in a process
  * share one handle, and none blocks on it, since an interrupt would then close it. Thread-safe.
@@ -36,43 +35,28 @@ final class LockFile {
      * Adds a user of the file, who calls {@link #release} once.
      *
      * @param path a real path, so that one file has one name
-     * @return empty while another process has locked the whole file
      */
-    static Optional<LockFile> tryShare(Path path) throws IOException {
+    static LockFile share(Path path) throws IOException {
         synchronized (OPEN) {
-            Optional<LockFile> file = OPEN.containsKey(path) ? Optional.of(OPEN.get(path)) : tryOpen(path);
-            if (file.isPresent()) {
-                OPEN.put(path, file.get());
-                file.get().users++;
+            LockFile file = OPEN.get(path);
+            if (file == null) {
+                file = new LockFile(
+                        path,
+                        FileChannel.open(
+                                path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
+                OPEN.put(path, file);
             }
+            file.users++;
             return file;
-        }
-    }
-
-    private static Optional<LockFile> tryOpen(Path path) throws IOException {
-        LockFile file = new LockFile(
-                path,
-                FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE));
-        boolean locked = false;
-        try {
-            locked = file.tryLock(0, true).isPresent();
-            return locked ? Optional.of(file) : Optional.empty();
-        } finally {
-            if (!locked) {
-                file.channel.close();
-            }
         }
     }
 
     /** Locks the byte that stands for a name; returns empty while it is locked, in this process or another. */
     Optional<FileLock> tryLock(String name) throws IOException {
         UUID hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
-        return tryLock(1 + (hash.getLeastSignificantBits() & (Long.MAX_VALUE >> 1)), false);
-    }
-
-    private Optional<FileLock> tryLock(long position, boolean shared) throws IOException {
+        long position = 1 + (hash.getLeastSignificantBits() & (Long.MAX_VALUE >> 1));
         try {
-            return Optional.ofNullable(channel.tryLock(position, 1, shared));
+            return Optional.ofNullable(channel.tryLock(position, 1, /* shared= */ false));
         } catch (OverlappingFileLockException e) {
             return Optional.empty();
         }

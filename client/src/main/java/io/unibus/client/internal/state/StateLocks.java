@@ -39,14 +39,10 @@ public final class StateLocks implements AutoCloseable {
      * Begins to use a directory.
      *
      * @param directory its real path
-     * @param timeout the longest wait for a process that does not share the directory, and in {@link #acquire}
+     * @param timeout the longest wait in {@link #acquire}
      */
-    public static StateLocks open(Path directory, Duration timeout) {
-        LockFile file = await(directory, timeout, () -> LockFile.tryShare(directory.resolve(FILE)))
-                .orElseThrow(() -> StateDirectoryException.inUse("the state directory " + directory
-                        + " is in use by a process that does not share it, as those of version 0.1: stop that one, or"
-                        + " choose another identity or state directory for this one"));
-        return new StateLocks(directory, file, timeout);
+    public static StateLocks open(Path directory, Duration timeout) throws IOException {
+        return new StateLocks(directory, LockFile.share(directory.resolve(FILE)), timeout);
     }
 
     /** Takes a lock until {@link #release}. Returns false when another holder keeps it. */

@@ -1,7 +1,6 @@
 package io.unibus.client.internal.queue.log;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.RecordNote;

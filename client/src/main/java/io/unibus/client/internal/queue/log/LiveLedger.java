@@ -3,7 +3,6 @@ package io.unibus.client.internal.queue.log;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.record.QueueBatch;

@@ -8,7 +8,6 @@ import io.unibus.client.SealingException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.record.QueueBatch;

@@ -1,8 +1,8 @@
 package io.unibus.client.internal.queue.output;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.log.LeaseClock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;

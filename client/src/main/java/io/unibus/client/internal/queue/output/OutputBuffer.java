@@ -1,6 +1,6 @@
 package io.unibus.client.internal.queue.output;
 
-import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.log.LeaseClock;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -7,7 +7,7 @@ import io.unibus.client.UnreachableException;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.log.LeaseClock;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.log.QueueLog;

@@ -3,7 +3,7 @@ package io.unibus.client.internal.queue.output;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.log.LeaseClock;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.MalformedException;

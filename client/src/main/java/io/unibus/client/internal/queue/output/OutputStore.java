@@ -1,7 +1,7 @@
 package io.unibus.client.internal.queue.output;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.log.LeaseClock;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import java.time.Duration;
 import java.util.ArrayDeque;

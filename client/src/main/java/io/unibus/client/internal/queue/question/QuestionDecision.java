@@ -36,7 +36,7 @@ public sealed interface QuestionDecision {
         }
     }
 
-    /** The end of a question for which the handler no longer waits. Workers of 0.5.0 read it as a time-out. */
+    /** The end of a question for which the handler no longer waits. */
     record Withdrawn(int attempt) implements QuestionDecision {
         @Override
         public byte[] toBytes() {

@@ -4,7 +4,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.protocol.frame.MessageType;
-import io.unibus.protocol.message.JobRecord;
+import io.unibus.protocol.message.JobLimits;
 import java.util.Optional;
 
 /**
@@ -15,7 +15,7 @@ import java.util.Optional;
 @SuppressWarnings("ArrayRecordComponent")
 public record QueueContent(MessageType type, byte[] bytes, Optional<BinaryId> file) {
     public QueueContent {
-        JobRecord.requireContent(bytes);
+        JobLimits.requireContent(bytes);
     }
 
     public QueueContent(MessageType type, byte[] bytes) {

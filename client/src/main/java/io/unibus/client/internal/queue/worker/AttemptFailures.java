@@ -1,7 +1,6 @@
 package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.CallException;
-import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.run.JobLabel;

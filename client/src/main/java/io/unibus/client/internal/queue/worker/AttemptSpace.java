@@ -2,8 +2,8 @@ package io.unibus.client.internal.queue.worker;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
-import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.log.LeaseClock;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.unibus.client.internal.queue.worker;
 
-import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.log.LeaseClock;
 import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.run.RunHost;
 import java.time.Duration;

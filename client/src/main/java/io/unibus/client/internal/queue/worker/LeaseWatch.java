@@ -2,10 +2,10 @@ package io.unibus.client.internal.queue.worker;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerWriter;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.log.LeaseClock;
 import io.unibus.client.internal.queue.log.LedgerObserver;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;

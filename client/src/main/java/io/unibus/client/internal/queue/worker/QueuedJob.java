@@ -4,7 +4,6 @@ import io.unibus.client.CallException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.call.ServiceOffer;
-import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;

@@ -2,9 +2,9 @@ package io.unibus.client.internal.queue.worker;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.codec.binary.BinaryInput;
-import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.cron.CronLine;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
+import io.unibus.client.internal.queue.log.LeaseClock;
 import io.unibus.client.internal.queue.log.LedgerObserver;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;

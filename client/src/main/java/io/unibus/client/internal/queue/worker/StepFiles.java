@@ -7,7 +7,7 @@ import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobContent;
-import io.unibus.protocol.message.JobRecord;
+import io.unibus.protocol.message.JobLimits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
@@ -28,7 +28,7 @@ final class StepFiles {
     }
 
     static boolean needsFile(long size) {
-        return size > JobRecord.MAX_CONTENT_BYTES;
+        return size > JobLimits.MAX_CONTENT_BYTES;
     }
 
     /** Returns the reference to a new file, or throws {@code too-large}. */
@@ -40,7 +40,7 @@ final class StepFiles {
             return transfer(() -> space.storeStep(attempt, value), log.files()::discard);
         } catch (ProblemException e) {
             throw tooLarge(
-                    value, JobRecord.MAX_CONTENT_BYTES + ", and its file is refused (" + e.code() + "). " + e.detail());
+                    value, JobLimits.MAX_CONTENT_BYTES + ", and its file is refused (" + e.code() + "). " + e.detail());
         }
     }
 

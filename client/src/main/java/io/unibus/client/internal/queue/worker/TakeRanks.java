@@ -1,6 +1,6 @@
 package io.unibus.client.internal.queue.worker;
 
-import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.log.LeaseClock;
 import io.unibus.client.internal.queue.record.WriterId;
 import java.time.Duration;
 import java.util.ArrayList;

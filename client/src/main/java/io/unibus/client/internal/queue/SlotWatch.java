@@ -1,4 +1,4 @@
-package io.unibus.client.internal.job;
+package io.unibus.client.internal.queue;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.ServiceOffer;
@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Warns once when the handlers in all slots of a service wait for jobs of that service, which this worker then cannot run. Thread-safe. */
-public final class SlotWatch {
+final class SlotWatch {
     /** Spares handlers whose results are about to come. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private static final ThreadLocal<Slot> CURRENT = new ThreadLocal<>();
 
     private final ClientRuntime runtime;
-    private final Object room;
+    private final QueueResults room;
     private final ServiceOffer offer;
 
     /** The number of such waits in each slot that has any. */
@@ -40,7 +40,7 @@ public final class SlotWatch {
         }
     }
 
-    private SlotWatch(ClientRuntime runtime, Object room, ServiceOffer offer) {
+    private SlotWatch(ClientRuntime runtime, QueueResults room, ServiceOffer offer) {
         this.runtime = runtime;
         this.room = room;
         this.offer = offer;
@@ -49,9 +49,9 @@ public final class SlotWatch {
     /**
      * Returns a handler whose waits are watched.
      *
-     * @param room any object that stands for the room here and in {@link #noted}
+     * @param room stands for the queue here and in {@link #noted}
      */
-    public static JobHandler around(ClientRuntime runtime, Object room, ServiceOffer offer, JobHandler handler) {
+    static JobHandler around(ClientRuntime runtime, QueueResults room, ServiceOffer offer, JobHandler handler) {
         SlotWatch watch = new SlotWatch(runtime, room, offer);
         return job -> {
             Slot slot = new Slot(watch);
@@ -66,7 +66,7 @@ public final class SlotWatch {
     }
 
     /** Notes that this thread has asked for the result of a job, and returns that result. */
-    public static <T> CompletableFuture<T> noted(Object room, String service, CompletableFuture<T> result) {
+    static <T> CompletableFuture<T> noted(QueueResults room, String service, CompletableFuture<T> result) {
         Slot slot = CURRENT.get();
         if (slot != null
                 && slot.watch.room.equals(room)

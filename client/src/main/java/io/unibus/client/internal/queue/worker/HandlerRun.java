@@ -1,4 +1,4 @@
-package io.unibus.client.internal.job;
+package io.unibus.client.internal.queue.worker;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
@@ -12,7 +12,6 @@ import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandler;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
-import io.unibus.protocol.message.JobRecord;
 import io.unibus.protocol.message.MessageLimits;
 import java.util.List;
 import java.util.Optional;
@@ -24,16 +23,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a handler, which can be cancelled. Thread-safe. */
-public final class HandlerRun {
+final class HandlerRun {
     /** The ends of a run that was not cancelled. */
-    public sealed interface Outcome {}
+    sealed interface Outcome {}
 
-    public record Replied(QueueContent result) implements Outcome {}
+    record Replied(QueueContent result) implements Outcome {}
 
     /** A failure, with the code and the text that other members see. */
-    public record Threw(String code, String text, Throwable thrown) implements Outcome {
+    record Threw(String code, String text, Throwable thrown) implements Outcome {
         /** Adds the step that has thrown. A text that the handler has chosen stays as it is, since a caller may compare it. */
-        public Threw inStep(String step) {
+        Threw inStep(String step) {
             if (isChosen(thrown)) {
                 return this;
             }
@@ -59,7 +58,7 @@ public final class HandlerRun {
     private Optional<CallException> cancellation = Optional.empty();
 
     /** Runs the handler on the calling thread, and returns its outcome; empty when it was cancelled. */
-    public Optional<Outcome> run(
+    Optional<Outcome> run(
             JobHandler handler, IncomingJob job, boolean withDetails, BiConsumer<String, Throwable> onFailed) {
         synchronized (this) {
             if (cancellation.isPresent()) {
@@ -89,7 +88,7 @@ public final class HandlerRun {
     }
 
     /** Returns the outcome of a handler that has thrown this. */
-    public static Threw failureOf(Throwable thrown, boolean withDetails) {
+    static Threw failureOf(Throwable thrown, boolean withDetails) {
         if (thrown instanceof JobFailureException chosen) {
             return new Threw(chosen.code(), shortened(chosen.getMessage()), thrown);
         }
@@ -121,27 +120,16 @@ public final class HandlerRun {
         }
     }
 
-    /** Returns a copy of a result, or throws {@code too-large}. */
-    public static byte[] copyOfValue(byte[] bytes) {
-        if (bytes.length > JobRecord.MAX_CONTENT_BYTES) {
-            throw new CallException(
-                    CallException.TOO_LARGE,
-                    "the result has " + bytes.length + " bytes, more than " + JobRecord.MAX_CONTENT_BYTES
-                            + ": store it as a file, and use its id");
-        }
-        return bytes.clone();
-    }
-
-    public synchronized void reply(QueueContent content) {
+    synchronized void reply(QueueContent content) {
         result = content;
     }
 
-    public synchronized QueueContent result() {
+    synchronized QueueContent result() {
         return result;
     }
 
     /** Interrupts the handler once, or keeps it from starting. */
-    public synchronized void cancel(CallException reason) {
+    synchronized void cancel(CallException reason) {
         if (thread != null) {
             thread.interrupt();
             thread = null;
@@ -150,25 +138,25 @@ public final class HandlerRun {
     }
 
     /** Makes the outcome void without an interrupt, for a handler that ends its own attempt. */
-    public synchronized void discard(CallException reason) {
+    synchronized void discard(CallException reason) {
         cancellation = cancellation.or(() -> Optional.of(reason));
     }
 
-    public synchronized Optional<CallException> cancellation() {
+    synchronized Optional<CallException> cancellation() {
         return cancellation;
     }
 
     /** Returns the event that its outcome is stored, or never will be. */
-    public CompletableFuture<Boolean> settled() {
+    CompletableFuture<Boolean> settled() {
         return settled;
     }
 
-    public synchronized boolean isOnThisThread() {
+    synchronized boolean isOnThisThread() {
         return Thread.currentThread().equals(thread);
     }
 
     /** Returns whether a handler or a step of this process has called {@link System#exit}. */
-    public static boolean isAnyExiting() {
+    static boolean isAnyExiting() {
         return Thread.getAllStackTraces().values().stream()
                 .anyMatch(stack -> Stream.of(stack)
                         .dropWhile(frame -> !(frame.getClassName().equals(Runtime.class.getName())
@@ -177,7 +165,7 @@ public final class HandlerRun {
     }
 
     /** Names a job whose outcome the client no longer tries to store. */
-    public static void warnOfUnstored(JobLabel job) {
+    static void warnOfUnstored(JobLabel job) {
         ClientLog.warnEvenAtExit("no node has confirmed the outcome of job " + job + ", so it may run again");
     }
 }

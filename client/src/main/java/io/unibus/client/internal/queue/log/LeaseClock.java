@@ -1,4 +1,4 @@
-package io.unibus.client.internal.job;
+package io.unibus.client.internal.queue.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.runtime.ClientRuntime;

@@ -1,9 +1,8 @@
-package io.unibus.client.internal.job.history;
+package io.unibus.client.internal.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
-import io.unibus.client.internal.state.MessagePosition;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobInfo.State;
 import io.unibus.protocol.Endpoint;
@@ -12,30 +11,37 @@ import io.unibus.protocol.message.JobRecord;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests the rules of {@code docs/internals/job-records.md} with records that no honest client writes. */
-final class JobLedgerTest {
+final class HistoryLedgerTest {
     private static final Endpoint ALICE = Identity.generate(new SecureRandom()).endpoint();
     private static final Endpoint BOB = Identity.generate(new SecureRandom()).endpoint();
     /** The link that removes Bob. */
     private static final long REMOVAL = 5;
 
-    private final List<String> ended = new ArrayList<>();
-    private final JobLedger ledger =
-            new JobLedger((member, link) -> member.equals(ALICE) || link < REMOVAL, job -> ended.add(job.id()));
+    /** The link from which on Bob is limited. */
+    private long limit = Long.MAX_VALUE;
+
+    private final HistoryLedger ledger = new HistoryLedger(new HistoryLedger.Membership() {
+        @Override
+        public boolean wasMember(Endpoint member, long number) {
+            return member.equals(ALICE) || number < REMOVAL;
+        }
+
+        @Override
+        public boolean wasLimited(Endpoint member, long number) {
+            return member.equals(BOB) && number >= limit && number < REMOVAL;
+        }
+    });
     private long position;
     private long link = 2;
 
     private String write(Endpoint sender, JobRecord record) {
         String id = "m" + ++position;
-        ledger.apply(
-                new RecordOrigin(id, new MessagePosition(position, 0), link, sender, Optional.empty(), Instant.EPOCH),
-                record,
-                0);
+        ledger.apply(new PlacedRecord(
+                new PlacedRecord.Origin(id, position, 0, link, sender, Optional.empty(), Instant.EPOCH), record));
         return id;
     }
 
@@ -54,7 +60,14 @@ final class JobLedgerTest {
     }
 
     private JobInfo info(String job) {
-        return ledger.find(job).orElseThrow().info();
+        return find(job).orElseThrow();
+    }
+
+    private Optional<JobInfo> find(String id) {
+        return ledger.finish(REMOVAL).stream()
+                .map(HistoryJob::info)
+                .filter(job -> job.id().equals(id))
+                .findFirst();
     }
 
     @Test
@@ -65,7 +78,7 @@ final class JobLedgerTest {
         finish(ALICE, job, 2, Optional.empty());
         finish(ALICE, job, 1, Optional.empty());
         finish(BOB, job, 2, Optional.empty());
-        assertThat(info(job).state()).isEqualTo(State.RUNNING);
+        assertThat(info(job).state()).isEqualTo(State.WAITING);
 
         finish(BOB, job, 1, Optional.empty());
         finish(BOB, job, 1, Optional.of("late"));
@@ -73,8 +86,6 @@ final class JobLedgerTest {
         assertThat(info(job))
                 .extracting(JobInfo::state, JobInfo::attempts, JobInfo::worker)
                 .containsExactly(State.DONE, 1, Optional.of(BOB));
-        assertThat(ended).containsExactly(job);
-        assertThat(ledger.open("s")).isEmpty();
     }
 
     @Test
@@ -91,7 +102,7 @@ final class JobLedgerTest {
 
         assertThat(info(job))
                 .extracting(JobInfo::state, JobInfo::attempts, JobInfo::worker)
-                .containsExactly(State.RUNNING, 2, Optional.of(ALICE));
+                .containsExactly(State.WAITING, 2, Optional.of(ALICE));
     }
 
     @Test
@@ -105,8 +116,8 @@ final class JobLedgerTest {
         finish(BOB, job, 1, Optional.empty());
         String own = submit(BOB);
 
-        assertThat(info(job).state()).isEqualTo(State.RUNNING);
-        assertThat(ledger.find(own)).isEmpty();
+        assertThat(info(job).state()).isEqualTo(State.WAITING);
+        assertThat(find(own)).isEmpty();
     }
 
     @Test
@@ -116,22 +127,52 @@ final class JobLedgerTest {
 
         claim(BOB, job, 1, job);
 
-        assertThat(info(job).state()).isEqualTo(State.WAITING);
+        assertThat(info(job).attempts()).isZero();
     }
 
     @Test
-    void aKeyNamesTheFirstJobOfItsSubmitterUntilThatExpires() {
-        String first = submit(ALICE);
-        String bobs = submit(BOB);
-        submit(ALICE);
-        assertThat(ledger.find(new JobEntry.Key(ALICE, "s", "k")).map(JobEntry::id))
-                .contains(first);
+    void aClaimAfterTheLastAttemptAbandonsTheJob() {
+        String job = submit(ALICE);
 
-        ledger.expireUpTo(1);
+        claim(BOB, job, 3, claim(BOB, job, 2, claim(BOB, job, 1, job)));
 
-        assertThat(ledger.find(new JobEntry.Key(ALICE, "s", "k"))).isEmpty();
-        assertThat(ledger.find(new JobEntry.Key(BOB, "s", "k")).map(JobEntry::id))
-                .contains(bobs);
-        assertThat(ended).containsExactly(first);
+        assertThat(info(job))
+                .extracting(JobInfo::state, JobInfo::attempts, JobInfo::error)
+                .containsExactly(State.FAILED, 2, Optional.of("abandoned"));
+    }
+
+    @Test
+    void aLimitedMemberNeitherSubmitsNorEndsAJob() {
+        limit = link;
+        String job = submit(ALICE);
+
+        String planted = submit(BOB);
+        claim(BOB, job, 1, job);
+        finish(BOB, job, 1, Optional.empty());
+
+        assertThat(find(planted)).isEmpty();
+        assertThat(info(job)).extracting(JobInfo::state, JobInfo::attempts).containsExactly(State.WAITING, 0);
+    }
+
+    @Test
+    void aJobUnderTheLinkBeforeItsSubmittersLimitIsNotOpenEvenAfterItsRemoval() {
+        limit = link + 1;
+
+        String planted = submit(BOB);
+
+        assertThat(info(planted))
+                .extracting(JobInfo::state, JobInfo::error)
+                .containsExactly(State.FAILED, Optional.of("not-allowed"));
+    }
+
+    @Test
+    void aJobStaysDoneIfItsWorkerIsLimitedLater() {
+        limit = link + 1;
+        String job = submit(ALICE);
+
+        claim(BOB, job, 1, job);
+        finish(BOB, job, 1, Optional.empty());
+
+        assertThat(info(job).state()).isEqualTo(State.DONE);
     }
 }

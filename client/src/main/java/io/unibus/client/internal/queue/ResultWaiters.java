@@ -1,8 +1,9 @@
-package io.unibus.client.internal.job;
+package io.unibus.client.internal.queue;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobHandle;
@@ -21,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** The futures of those who wait for results, by job. Thread-safe; it completes none under its lock. */
-public final class ResultWaiters<K> {
+final class ResultWaiters {
     @GuardedBy("this")
-    private final Map<K, List<CompletableFuture<JobResult>>> byJob = new LinkedHashMap<>();
+    private final Map<BinaryId, List<CompletableFuture<JobResult>>> byJob = new LinkedHashMap<>();
 
     /** All futures, also those whose result is being fetched. */
     @GuardedBy("this")
@@ -33,7 +34,7 @@ public final class ResultWaiters<K> {
     private Optional<ClientException> closed = Optional.empty();
 
     /** Returns a new future for a job. It is forgotten when it completes or is cancelled. */
-    public synchronized CompletableFuture<JobResult> add(K job) {
+    synchronized CompletableFuture<JobResult> add(BinaryId job) {
         if (closed.isPresent()) {
             return CompletableFuture.failedFuture(closed.get());
         }
@@ -45,30 +46,30 @@ public final class ResultWaiters<K> {
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-    private synchronized void forget(K job, CompletableFuture<JobResult> result) {
+    private synchronized void forget(BinaryId job, CompletableFuture<JobResult> result) {
         incomplete.remove(result);
         byJob.computeIfPresent(job, (same, all) -> all.remove(result) && all.isEmpty() ? null : all);
     }
 
     /** Removes and returns the futures of a job that has ended. The caller completes them. */
-    public synchronized List<CompletableFuture<JobResult>> take(K job) {
+    synchronized List<CompletableFuture<JobResult>> take(BinaryId job) {
         return Objects.requireNonNullElse(byJob.remove(job), List.of());
     }
 
-    public synchronized boolean isAwaited(K job) {
+    synchronized boolean isAwaited(BinaryId job) {
         return byJob.containsKey(job);
     }
 
-    public synchronized boolean isEmpty() {
+    synchronized boolean isEmpty() {
         return byJob.isEmpty();
     }
 
-    public synchronized List<K> jobs() {
+    synchronized List<BinaryId> jobs() {
         return List.copyOf(byJob.keySet());
     }
 
     /** Fails all who wait. */
-    public void close(ClientException reason) {
+    void close(ClientException reason) {
         List<CompletableFuture<JobResult>> left;
         synchronized (this) {
             closed = Optional.of(reason);
@@ -78,8 +79,7 @@ public final class ResultWaiters<K> {
     }
 
     /** Implements {@link JobHandle#await}. The limit is for the job's end, and not for the download of its result. */
-    public static JobResult awaitResult(
-            ClientRuntime runtime, JobHandle job, Duration limit, BooleanSupplier isReading) {
+    static JobResult awaitResult(ClientRuntime runtime, JobHandle job, Duration limit, BooleanSupplier isReading) {
         CompletableFuture<JobResult> result = job.result();
         try {
             if (!runtime.await(result, limit.compareTo(BoundedWaits.FOR_EVER) < 0 ? limit : BoundedWaits.FOR_EVER)) {
