@@ -162,7 +162,7 @@ final class SharedGatewayIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"end, true", "fail, false", "unreported, false"})
+    @CsvSource({"end, true", "fail, false", "none, true"})
     void programWithOneSlotReplaysARunWhoseSlotWasUsedUnlessAStepHasFailed(String closing, boolean parks)
             throws Exception {
         first.ask("rooms.upgrade", target);
@@ -171,7 +171,7 @@ final class SharedGatewayIT {
         Json waiting = take(first, single);
         pollSignal(first, waiting);
         first.begin("runs.watch", "'stream':" + waiting + ",'waits':['signal go'],'state':'busy'");
-        if (!closing.equals("unreported")) { // as the libraries of 0.6.0 leave it
+        if (!closing.equals("none")) {
             String event = "{'kind':'" + closing + "','use':'1 a','age_ms':0}";
             first.ask("runs.note", "'stream':" + waiting + ",'events':[" + event + "]");
         }

@@ -63,7 +63,7 @@ public final class StepNames {
         return named;
     }
 
-    /** Returns the name of a step's kept failure. Under the step's own name, an older worker would take it for a value. */
+    /** Returns the name of a step's kept failure. */
     static String ofFailure(String stored) {
         return derived(stored, "failed");
     }

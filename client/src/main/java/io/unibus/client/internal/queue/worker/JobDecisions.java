@@ -32,7 +32,7 @@ final class JobDecisions {
     /** Begins the names of the empty steps before children. No use of a name is stored in this form. */
     private static final String OWN_STEP = "decisions ↻0";
 
-    /** Begins the names of the empty steps for events. As deadlines, they make no outcome final, also for a worker of 0.5.0. */
+    /** Begins the names of the empty steps for events. As deadlines, they make no outcome final. */
     private static final String EVENT_STEP = StoredQuestion.DEADLINE + "decisions ↻0";
 
     private static final int MAX_OWN_STEPS = 100;
