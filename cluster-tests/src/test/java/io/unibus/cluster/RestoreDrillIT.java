@@ -92,7 +92,7 @@ final class RestoreDrillIT {
 
     /** Makes the changes that "After a restore" repeats, and returns the machine of a new user. */
     private static DrillMachine changeUsersAndQueue(DrillSite site) {
-        site.admin.type("unibus room remove " + QUEUE + " bob; unibus room upgrade " + QUEUE);
+        site.admin.type("unibus room remove " + QUEUE + " bob");
         site.host(1).type("sudo -u unibus unibus user revoke bob");
         DrillMachine carol = site.newMachine("carol");
         site.invite(carol, "carol", QUEUE);
@@ -107,7 +107,7 @@ final class RestoreDrillIT {
     private static void restore(DrillSite site, DrillJobs jobs, String backup, Runnable inviteAgain) {
         Drill afterwards = new Drill(site, "backup.md", "After a restore")
                 .replacing("accept-rollback", "accept-rollback --yes")
-                .twice("Revoke again", "Accept the rollback", "Upgrade again", "Let the other members accept")
+                .twice("Revoke again", "Accept the rollback", "Let the other members accept")
                 .then("Start the peers", jobs::start)
                 .then("Invite again", inviteAgain);
         new Drill(site, "backup.md", "Restore a cluster")

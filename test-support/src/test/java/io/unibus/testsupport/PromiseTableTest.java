@@ -22,7 +22,6 @@ final class PromiseTableTest {
     private static final List<String> PAGES = List.of(
             "README.md",
             "docs/internals/formats.md",
-            "docs/internals/older-releases.md",
             "docs/reference/call-guarantees.md",
             "docs/reference/client-guarantees.md",
             "docs/reference/compatibility.md");
@@ -30,7 +29,6 @@ final class PromiseTableTest {
     /** These sections only say what their pages are about. */
     private static final List<String> INTRODUCTIONS = List.of(
             "[docs/internals/formats.md: Format versions]",
-            "[docs/internals/older-releases.md: Older releases]",
             "[docs/reference/call-guarantees.md: Guarantees of calls]",
             "[docs/reference/client-guarantees.md: Guarantees and threads of the client library]");
 
