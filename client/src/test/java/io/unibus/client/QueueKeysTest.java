@@ -112,7 +112,8 @@ final class QueueKeysTest {
     @Test
     void aWrongPreviousKeyFailsOnlyThoseWhoNeedIt() {
         rekeyInNode(rooms.secret(room, Epoch.FIRST), link -> {
-            int lastOfPreviousKey = link.bytes().length - RoomLink.SIGNATURE_BYTES - 3;
+            int rightsField = 2 + link.content().rights().orElseThrow().encode().length;
+            int lastOfPreviousKey = link.bytes().length - RoomLink.SIGNATURE_BYTES - 3 - rightsField;
             return ForgedLinks.signedAgain(RoomLink.parse(ForgedLinks.changed(link, lastOfPreviousKey)), owner);
         });
         rooms.rekey(room);
@@ -126,16 +127,6 @@ final class QueueKeysTest {
                     .isInstanceOf(RoomForgedException.class)
                     .hasMessageContaining("wrong previous key");
         }
-    }
-
-    @Test
-    void aNodeThatKnowsNoQueuesIsCalledOutdated() {
-        node.answerWith("POST /rooms", 400, "application/problem+json", """
-                {"status":400,"code":"malformed-json","detail":"unknown field policy.queue; known are encrypted, history"}""");
-
-        assertThatThrownBy(() -> rooms.create(Optional.empty(), QUEUE))
-                .isInstanceOfSatisfying(
-                        ProblemException.class, e -> assertThat(e.code()).isEqualTo("nodes-outdated"));
     }
 
     /** Rekeys the room of the owner alone, without requests. */

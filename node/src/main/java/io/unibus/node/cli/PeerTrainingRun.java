@@ -127,7 +127,7 @@ public final class PeerTrainingRun {
             ask(IN_FLIGHT, "request", "'room':'calls','service':'narrow','text':'text','wait':true");
         }
         ask(1, "files.put", "'room':'kept','name':'text','text':'text'");
-        ask(1, "rooms.create", "'subject':'jobs','queue':true,'flows':true");
+        ask(1, "rooms.create", "'subject':'jobs','queue':true");
         ask(1, "work", "'room':'jobs','service':'echo','confirms_start':true,'confirms_end':true");
         for (int i = 0; i < JOBS; i++) {
             runJob();

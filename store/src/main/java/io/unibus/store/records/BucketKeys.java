@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Builds and parses the keys of the buckets. Keys that begin with an underscore are no records, except those of invitations: release 0.1 ignores such keys, so its nodes can serve beside newer ones. The key of a member
+ * Builds and parses the keys of the buckets. Keys that begin with an underscore are no records, except those of invitations. The key of a member
  * or of a sealed key begins with the room id, so an id that begins with an underscore is escaped there with an equals
  * sign, which no room id has.
  */
