@@ -1,4 +1,4 @@
-"""Prints the public API of the package for api/python.txt: on each line a name, a tab, and one fact about that name."""
+"""Prints the public API of the package as lines of a name, a tab and one fact. api/python.txt keeps those that the docs show."""
 
 import ast
 import dataclasses
@@ -48,20 +48,9 @@ def class_facts(name: str, owner: type) -> Facts:
         if parent.__module__.startswith("unibus."):
             yield from ((name, f"has {attribute}") for attribute in attributes(parent))
     if dataclasses.is_dataclass(owner):
-        for position, field in enumerate(dataclasses.fields(owner), 1):
-            yield name, f"has {field.name}: {field.type}"
-            if "__dataclass_fields__" not in vars(owner):  # a subclass with a constructor of its own
-                continue
-            if not field.kw_only:
-                yield name, f"takes {field.name} at {position}"
-            if field.default is not dataclasses.MISSING:
-                yield name, f"default {field.name} = {field.default!r}"
-            elif field.default_factory is dataclasses.MISSING:
-                yield name, f"must pass {field.name}"
-    # Programs construct values, exceptions and what tests need. They get all other objects from connect().
-    is_constructed = issubclass(owner, Exception) or name.startswith("unibus.testing.")
+        yield from ((name, f"has {field.name}: {field.type}") for field in dataclasses.fields(owner))
     for key, member in inspect.getmembers(owner):
-        if key.startswith("_") and key not in PROTOCOLS and not (key == "__init__" and is_constructed):
+        if key.startswith("_") and key not in PROTOCOLS and key != "__init__":
             continue
         if isinstance(member, property) and member.fget:
             yield name, f"has {key}: {inspect.signature(member.fget).return_annotation}"
@@ -99,6 +88,7 @@ def integration_facts() -> Facts:
             if isinstance(node, ast.ClassDef) and not node.name.startswith("_"):
                 yield name, "is a class"
             elif isinstance(node, ast.FunctionDef) and not node.name.startswith("_"):
+                yield name, "is a function"
                 yield from ((name, f"takes {ast.unparse(each)}") for each in (*node.args.args, *node.args.kwonlyargs))
 
 

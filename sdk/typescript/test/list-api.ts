@@ -1,27 +1,15 @@
-// Prints the public API of the package in the working directory for api/typescript.txt: on each line a name, a tab, and one fact.
+// Prints the public API of the package in the working directory as lines of a name, a tab and one fact.
+// api/typescript.txt keeps those that the docs show.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { posix, resolve } from 'node:path';
 import * as ts from 'typescript/ast';
-import { API } from 'typescript/sync';
+import { API, type Checker } from 'typescript/sync';
 
 type Callable = ts.FunctionDeclaration | ts.MethodDeclaration | ts.MethodSignatureDeclaration | ts.ConstructorDeclaration;
 
 function print(name: string, fact: string): void {
   console.log(`${name}\t${fact.replace(/\s+/g, ' ')}`);
-  // What the package gives as a `WithJson<T>`, with or without `LargeContent`, is a `T` too.
-  const plain = fact.replace(/WithJson<(\w+)>( & LargeContent)?/g, '$1');
-  if (plain !== fact) print(name, plain);
-  // It only gives these handles and jobs, and never takes one, so each keeps the promise of the type that it extends.
-  const older = fact
-    .replace(/^(returns .*)\bJobHandle/, '$1Job')
-    .replace(/(^extends |\(job: )FlowJob/, '$1QueueJob')
-    .replace(/^(returns .*)AskingJobHandle/, '$1JobHandle')
-    .replace(/^(returns .*)SubmittedJob/, '$1AskingJobHandle')
-    .replace(/(^extends |\((?:job|child): )AskingJob/, '$1FlowJob')
-    .replace(/(^extends |\((?:job|child): )WorkerJob/, '$1AskingJob')
-    .replace("WorkerJob['step']", "QueueJob['step']");
-  if (older !== fact) print(name, older);
 }
 
 function hasModifier(node: ts.Node, word: string): boolean {
@@ -35,26 +23,11 @@ function outline(name: string, type: ts.Node | undefined): string {
     for (const member of type.members) printMember(name, member);
     return '{…}';
   }
-  if (ts.isTypeReferenceNode(type)) printIfUnexported(type);
   let text = type.getText();
   type.forEachChild((child) => {
     text = text.replace(child.getText(), () => outline(name, child));
   });
   return text;
-}
-
-const followed = new Set<ts.Node>();
-
-/** Prints a type that programs cannot name, but meet in a signature. */
-function printIfUnexported(reference: ts.TypeReferenceNode): void {
-  const name = reference.typeName.getText();
-  for (const node of reference.getSourceFile().statements) {
-    const isNamed = (ts.isTypeAliasDeclaration(node) || ts.isInterfaceDeclaration(node)) && node.name.text === name;
-    if (isNamed && !hasModifier(node, 'export') && !followed.has(node)) {
-      followed.add(node);
-      printDeclaration(`unexported ${name}`, node, false);
-    }
-  }
 }
 
 function overloadsOf(callable: Callable): Callable[] {
@@ -95,7 +68,29 @@ function printMember(owner: string, member: ts.Node): void {
   if (!mark && /Options\b| argument /.test(owner)) print(owner, `must pass ${key}`);
 }
 
-function printDeclaration(name: string, node: ts.Node, isValue: boolean): void {
+/** Returns the declarations that a name stands for, also through an import or export. */
+function declarationsOf(checker: Checker, name: ts.Node): ts.Node[] {
+  const symbol = checker.getSymbolAtLocation(name);
+  const site = symbol?.declarations[0]?.resolve();
+  if (!symbol || !site) return [];
+  const isAlias = ts.isImportSpecifier(site) || ts.isExportSpecifier(site);
+  return (isAlias ? checker.getAliasedSymbol(symbol) : symbol).declarations.flatMap((handle) => handle.resolve() ?? []);
+}
+
+/** Prints the members of a type with those of the interfaces that it extends, so that a member may move between them. */
+function printMembers(checker: Checker, name: string, type: ts.ClassDeclaration | ts.InterfaceDeclaration): void {
+  for (const parent of type.heritageClauses?.flatMap(({ types }) => [...types]) ?? []) {
+    print(name, `extends ${parent.getText()}`);
+    for (const node of declarationsOf(checker, ts.isTypeReferenceNode(parent) ? parent.typeName : parent.expression)) {
+      if (ts.isInterfaceDeclaration(type) && ts.isInterfaceDeclaration(node)) printMembers(checker, name, node);
+    }
+  }
+  for (const member of type.members) {
+    if (!ts.isConstructorDeclaration(member)) printMember(name, member);
+  }
+}
+
+function printDeclaration(checker: Checker, name: string, node: ts.Node, isValue: boolean): void {
   if (ts.isFunctionDeclaration(node) && isValue) {
     printCallable(name, node);
   } else if (ts.isTypeAliasDeclaration(node)) {
@@ -107,12 +102,10 @@ function printDeclaration(name: string, node: ts.Node, isValue: boolean): void {
     assert(ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node), `This script cannot describe ${name}: extend it`);
     print(name, `is a type${node.typeParameters?.map((variable) => ` <${variable.getText()}>`).join('') ?? ''}`);
     if (isValue && ts.isClassDeclaration(node)) print(name, 'is a class');
-    for (const clause of node.heritageClauses ?? []) {
-      for (const parent of clause.types) print(name, `extends ${parent.getText()}`);
-    }
+    printMembers(checker, name, node);
     for (const member of node.members) {
-      if (!ts.isConstructorDeclaration(member)) printMember(name, member);
-      else if (isValue && !(member.body && overloadsOf(member).length > 0)) printCallable(`${name}.constructor`, member);
+      const isOffered = isValue && ts.isConstructorDeclaration(member) && !(member.body && overloadsOf(member).length > 0);
+      if (isOffered) printCallable(`${name}.constructor`, member);
     }
   }
 }
@@ -130,7 +123,7 @@ function printModule(api: API, name: string, path: string): void {
     for (const handle of (isAlias ? checker.getAliasedSymbol(symbol) : symbol).declarations) {
       const node = handle.resolve();
       assert(node);
-      printDeclaration(`${name}.${symbol.name}`, node, !isTypeOnly);
+      printDeclaration(checker, `${name}.${symbol.name}`, node, !isTypeOnly);
     }
   }
 }

@@ -13,39 +13,44 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * A committed list in {@code api}: a comment, then each name with its indented lines, which begin with the version
- * that first had them, or with {@value #UNRELEASED}. A compatible change only adds lines. Lines that say what programs
- * must do are the exception: a compatible change only removes them.
+ * that first promised them, or with {@value #UNRELEASED}. A compatible change only adds lines, except that it only
+ * removes those about required arguments.
  *
  * @param versions for each name, the version of each line
  */
 public record ApiList(String comment, Map<String, Map<String, String>> versions) {
-    public static final String CAN_BE_EXTENDED = "can be extended";
-    public static final String MUST_IMPLEMENT = "must implement ";
-    public static final String MUST_PASS = "must pass ";
-
+    private static final String MUST_PASS = "must pass ";
     private static final String UNRELEASED = "new";
 
-    /** Reads a list, such as {@code java.txt}. */
-    public static ApiList read(String name) throws IOException {
-        return parse(Files.readString(fileOf(name)));
-    }
-
-    /** Asserts that an API keeps what was released, and equals its list. {@code unibus.golden.write} updates the list. */
-    public static void assertListed(String name, SortedMap<String, SortedSet<String>> api) throws IOException {
-        ApiList list = read(name);
+    /**
+     * Asserts that an API keeps the released lines of its list, and that the list has no other lines than those and
+     * the shown ones. {@code unibus.golden.write} updates the list.
+     *
+     * @param shown the part of the API that the user docs show
+     */
+    public static void assertListed(
+            String name, SortedMap<String, SortedSet<String>> api, SortedMap<String, SortedSet<String>> shown)
+            throws IOException {
+        ApiList list = parse(Files.readString(fileOf(name)));
         assertThat(list.breaks(api))
-                .as("Changes that break released programs. Keep the name and deprecate it; give what is new a default")
+                .as(
+                        "Changes that break programs which follow the docs of a release. If users gain by a break,"
+                                + " delete its lines in api/%s by hand, and give the upgrade step in CHANGELOG.md",
+                        name)
                 .isEmpty();
+        String text = list.textFor(api, shown);
         if (Boolean.getBoolean("unibus.golden.write")) {
-            Files.writeString(fileOf(name), list.textFor(api));
+            Files.writeString(fileOf(name), text);
         }
         assertThat(fileOf(name))
-                .as("The API has changed. If that is meant, run this test with -Dunibus.golden.write=true")
+                .as(
+                        "The user docs show other names now. If that is meant, run this test with -Dunibus.golden.write=true")
                 .usingCharset(UTF_8)
-                .hasContent(list.textFor(api));
+                .hasContent(text);
     }
 
     private static Path fileOf(String name) {
@@ -75,13 +80,8 @@ public record ApiList(String comment, Map<String, Map<String, String>> versions)
         versions.forEach((type, listed) -> {
             SortedSet<String> present = api.getOrDefault(type, Collections.emptySortedSet());
             listed.keySet().stream()
-                    .filter(line -> isReleased(type, line) && !present.contains(line) && !isDuty(line))
+                    .filter(line -> isReleased(type, line) && !present.contains(line) && !line.startsWith(MUST_PASS))
                     .forEach(line -> breaks.add(type + " has lost: " + line));
-            present.stream()
-                    .filter(line -> line.startsWith(MUST_IMPLEMENT)
-                            && isReleased(type, CAN_BE_EXTENDED)
-                            && !isReleased(type, line))
-                    .forEach(line -> breaks.add(type + " has a new abstract method: programs " + line));
             present.stream()
                     .filter(line -> line.startsWith(MUST_PASS) && isReleased(type) && !isReleased(type, line))
                     .forEach(line -> breaks.add(type + " has a new required argument: programs " + line));
@@ -89,22 +89,22 @@ public record ApiList(String comment, Map<String, Map<String, String>> versions)
         return breaks;
     }
 
-    /** Returns the text of the list for {@code api}, in which the lines of this list keep their versions. */
-    public String textFor(SortedMap<String, SortedSet<String>> api) {
+    /** Returns the text of the list with the lines of {@code api} that are shown or were released. */
+    public String textFor(SortedMap<String, SortedSet<String>> api, Map<String, SortedSet<String>> shown) {
         StringBuilder text = new StringBuilder(comment);
         api.forEach((type, lines) -> {
-            text.append('\n').append(type).append('\n');
-            lines.forEach(line -> text.append("  " + version(type, line) + " " + line + "\n"));
+            String listed = lines.stream()
+                    .filter(line -> isReleased(type, line)
+                            || shown.getOrDefault(type, Collections.emptySortedSet())
+                                    .contains(line))
+                    .map(line -> "  " + version(type, line) + " " + line + "\n")
+                    .collect(Collectors.joining());
+            text.append(listed.isEmpty() ? "" : "\n" + type + "\n" + listed);
         });
         return text.toString();
     }
 
-    private static boolean isDuty(String line) {
-        return line.startsWith(MUST_IMPLEMENT) || line.startsWith(MUST_PASS);
-    }
-
-    /** Returns whether a release had this name. */
-    public boolean isReleased(String name) {
+    private boolean isReleased(String name) {
         return versions.getOrDefault(name, Map.of()).keySet().stream().anyMatch(line -> isReleased(name, line));
     }
 

@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.ApiList;
+import io.unibus.client.ApiManual;
 import java.io.IOException;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -11,7 +12,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Compares the public names and signatures of the libraries in {@code sdk} with their committed lists. Starts no node. */
+/** Holds what the user docs show of the libraries in {@code sdk} to their committed lists. Starts no node. */
 final class SdkApiIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -22,7 +23,10 @@ final class SdkApiIT {
     void pythonKeepsWhatWasReleasedAndIsListed() throws IOException {
         tools.assumePython();
 
-        assertListed("python.txt", tools.run(SdkTools.PYTHON, "python3", "-m", "tests.list_api"));
+        assertListed(
+                "python.txt",
+                ApiManual.read("python", "sdk/python/examples", ".py"),
+                tools.run(SdkTools.PYTHON, "python3", "-m", "tests.list_api"));
     }
 
     @Test
@@ -38,16 +42,18 @@ final class SdkApiIT {
                 "test/list-api.ts");
 
         assertListed(
-                "typescript.txt", tools.run(SdkTools.TYPESCRIPT, "node", "--no-warnings", "build/api/list-api.js"));
+                "typescript.txt",
+                ApiManual.read("ts|js", "sdk/typescript/examples", ".ts"),
+                tools.run(SdkTools.TYPESCRIPT, "node", "--no-warnings", "build/api/list-api.js"));
     }
 
-    private static void assertListed(String list, String printed) throws IOException {
+    private static void assertListed(String list, ApiManual manual, String printed) throws IOException {
         SortedMap<String, SortedSet<String>> api = new TreeMap<>();
         for (String line : printed.lines().toList()) {
             assertThat(line).as("a name and a fact").contains("\t");
             String[] words = line.split("\t", 2);
             api.computeIfAbsent(words[0], name -> new TreeSet<>()).add(words[1]);
         }
-        ApiList.assertListed(list, api);
+        ApiList.assertListed(list, api, manual.shownOf(api));
     }
 }

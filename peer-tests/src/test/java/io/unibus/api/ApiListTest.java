@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 public final class ApiListTest {
     private static final String NAME = "Listener";
 
-    private final ApiList released =
-            ApiList.parse(ApiList.parse("").textFor(api(Released.class)).replace("  new ", "  0.1 "));
+    private final ApiList released = ApiList.parse(
+            ApiList.parse("").textFor(api(Released.class), api(Released.class)).replace("  new ", "  0.1 "));
 
     public interface Released {
         void opened(String name);
@@ -27,11 +27,14 @@ public final class ApiListTest {
         void opened(CharSequence name);
     }
 
-    public interface WithAbstractMethod extends Released {
-        void closed();
+    @FunctionalInterface
+    public interface Handler {
+        void handle(String name);
     }
 
-    public interface WithInheritedAbstractMethod extends Released, Runnable {}
+    public interface WithAbstractMethod extends Handler {
+        void closed();
+    }
 
     public interface WithDefaults {
         default void opened(String name) {}
@@ -65,17 +68,21 @@ public final class ApiListTest {
     }
 
     @Test
-    void newAbstractMethodIsABreak() {
-        assertThat(released.breaks(api(WithAbstractMethod.class)))
-                .containsExactly("Listener has a new abstract method: programs must implement closed()");
-        assertThat(released.breaks(api(WithInheritedAbstractMethod.class)))
-                .containsExactly("Listener has a new abstract method: programs must implement run()");
+    void secondAbstractMethodOfAFunctionIsABreak() {
+        assertThat(api(Handler.class).get(NAME)).contains("is a function void(String)");
+        assertThat(api(WithAbstractMethod.class).get(NAME)).noneMatch(line -> line.startsWith("is a function"));
+    }
+
+    @Test
+    void releasedLineStaysAndAdditionIsLeftOutIfTheDocsShowNeither() {
+        assertThat(released.textFor(api(WithDefaults.class), Map.of()))
+                .isEqualTo("\nListener\n  0.1 is an interface\n  0.1 void opened(String)\n");
     }
 
     @Test
     void additionIsListedAsNewAndMayBeTakenBack() {
         assertThat(released.breaks(api(WithDefaults.class))).isEmpty();
-        String extended = released.textFor(api(WithDefaults.class));
+        String extended = released.textFor(api(WithDefaults.class), api(WithDefaults.class));
 
         assertThat(extended).contains("  new void closed()", "  0.1 void opened(String)");
         assertThat(ApiList.parse(extended).breaks(api(Released.class))).noneMatch(line -> line.contains("closed"));

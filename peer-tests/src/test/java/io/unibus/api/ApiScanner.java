@@ -1,12 +1,10 @@
 package io.unibus.api;
 
-import io.unibus.client.ApiList;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.Member;
-import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -34,8 +32,8 @@ import java.util.stream.Stream;
 
 /**
  * Describes what programs can use of some types, and of all types of unibus that their signatures lead to. A type is a
- * set of lines, chosen so that a compatible change only adds lines, except for those that begin with
- * {@value ApiList#MUST_IMPLEMENT}. The members of the JDK's own types are left out, since they differ between its versions.
+ * set of lines, chosen so that a compatible change only adds lines. The members of the JDK's own types are left out,
+ * since they differ between its versions.
  */
 final class ApiScanner {
     private static final String OWN = "io.unibus.";
@@ -107,12 +105,11 @@ final class ApiScanner {
         lines.add("is " + kind(type) + variables(type.getTypeParameters(), " "));
         visible(type.getDeclaredConstructors()).forEach(constructor -> lines.add(signature(constructor, "new")));
         addMembers(type, lines);
-        if (canBeExtended(type)) {
-            lines.add(ApiList.CAN_BE_EXTENDED);
-            Stream.concat(Arrays.stream(type.getMethods()), visible(type.getDeclaredMethods()))
-                    .filter(method -> Modifier.isAbstract(method.getModifiers()))
-                    .forEach(method -> lines.add(ApiList.MUST_IMPLEMENT + method.getName() + parameters(method)));
-        }
+        Arrays.stream(type.getMethods())
+                .filter(method -> type.isAnnotationPresent(FunctionalInterface.class)
+                        && Modifier.isAbstract(method.getModifiers()))
+                .forEach(
+                        method -> lines.add("is a function " + signature(method, name(method.getGenericReturnType()))));
         Arrays.stream(type.getDeclaredClasses()).filter(ApiScanner::isOffered).forEach(pending::add);
         lines.removeAll(OF_EVERY_OBJECT);
         return lines;
@@ -123,13 +120,6 @@ final class ApiScanner {
             return "an interface";
         }
         return Modifier.isAbstract(type.getModifiers()) && !type.isEnum() ? "an abstract class" : "a class";
-    }
-
-    private static boolean canBeExtended(Class<?> type) {
-        return !Modifier.isFinal(type.getModifiers())
-                && !type.isSealed()
-                && (type.isInterface()
-                        || visible(type.getDeclaredConstructors()).findAny().isPresent());
     }
 
     /** Adds fields, methods and supertypes, also inherited ones, so that a member may move to a supertype. */
@@ -161,9 +151,8 @@ final class ApiScanner {
     }
 
     private String signature(Executable executable, String head) {
-        boolean mayBeOverridden = executable instanceof Method && canBeExtended(executable.getDeclaringClass());
         Type[] thrown = executable.getGenericExceptionTypes();
-        return modifiers(executable, mayBeOverridden ? Modifier.FINAL : 0)
+        return modifiers(executable, 0)
                 + (variables(executable.getTypeParameters(), "") + " " + head).strip()
                 + parameters(executable)
                 + (thrown.length == 0 ? "" : " throws " + names(thrown, ", "));

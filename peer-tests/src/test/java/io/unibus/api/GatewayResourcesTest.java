@@ -38,7 +38,8 @@ final class GatewayResourcesTest {
         String openApi = OpenApiDocument.of(description, Files.readString(Path.of("../api/gateway-http.yaml")), gaps);
 
         assertThat(RoutesDocument.breaks(Files.readString(RESOURCES.resolve("routes.txt")), routes))
-                .as("Changes that break released programs. Restore these lines in api/gateway.txt")
+                .as("Changes that break programs which follow the docs of a release. If users gain by a break,"
+                        + " delete its lines in routes.txt by hand too, and give the upgrade step in CHANGELOG.md")
                 .isEmpty();
         gaps.assertIntended();
         assertCommitted("routes.txt", routes);

@@ -3,6 +3,7 @@ package io.unibus.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.unibus.client.ApiList;
+import io.unibus.client.ApiManual;
 import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnreachableException;
@@ -12,6 +13,8 @@ import io.unibus.mcp.rooms.RoomsServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -21,7 +24,10 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Compares the tools that {@code mcp rooms} offers with their committed list. Their descriptions are not API. */
+/**
+ * Holds the tools of {@code mcp rooms} that their guide shows to their committed list. A model reads the arguments and
+ * results from the server, so those count only where the guide names them.
+ */
 final class McpToolsApiTest {
     private static final String REQUEST = "{\"jsonrpc\":\"2.0\",\"id\":1,\"method\":\"tools/list\"}";
 
@@ -29,13 +35,14 @@ final class McpToolsApiTest {
     void toolsKeepWhatWasReleasedAndAreListed() throws IOException {
         SortedMap<String, SortedSet<String>> api = new TreeMap<>();
         for (JsonMap tool : offeredTools()) {
-            SortedSet<String> lines = new TreeSet<>();
-            describe(tool.object("inputSchema").orElseThrow(), "takes ", ApiList.MUST_PASS, lines);
-            describe(tool.object("outputSchema").orElseThrow(), "returns ", "always returns ", lines);
+            SortedSet<String> lines = new TreeSet<>(Set.of("is a tool"));
+            describe(tool, "inputSchema", "takes ", lines);
+            describe(tool, "outputSchema", "has ", lines);
             api.put(tool.requiredText("name"), lines);
         }
+        ApiManual guide = ApiManual.parse(Files.readString(Path.of("../docs/guides/mcp-rooms.md")), "none", "");
 
-        ApiList.assertListed("mcp-tools.txt", api);
+        ApiList.assertListed("mcp-tools.txt", api, guide.shownOf(api));
     }
 
     private static List<JsonMap> offeredTools() throws IOException {
@@ -52,18 +59,13 @@ final class McpToolsApiTest {
                 .toList();
     }
 
-    /** Adds lines for the properties of a schema, with one prefix for all of them and another for the required ones. */
-    private static void describe(JsonMap schema, String prefix, String required, Set<String> lines) {
-        schema.texts("required").forEach(name -> lines.add(required + name));
-        schema.object("properties").orElse(Json.object()).fields().forEach((name, value) -> {
-            JsonMap property = (JsonMap) value;
-            JsonMap element = property.object("items").orElse(property);
-            String path = property.object("items").isPresent() ? name + "[]" : name;
-            element.texts("enum").forEach(word -> lines.add(prefix + path + ": can be " + word));
-            for (String keyword : List.of("type", "default", "minimum", "maximum")) {
-                element.get(keyword).ifPresent(given -> lines.add(prefix + path + ": " + keyword + " " + given));
-            }
-            describe(element, prefix + path + ".", required + path + ".", lines);
-        });
+    /** Adds a line for each property of one of the tool's schemas. */
+    private static void describe(JsonMap tool, String schema, String prefix, Set<String> lines) {
+        JsonMap properties =
+                tool.object(schema).orElseThrow().object("properties").orElse(Json.object());
+        properties
+                .fields()
+                .forEach((name, property) ->
+                        lines.add(prefix + name + ": " + ((JsonMap) property).requiredText("type")));
     }
 }
