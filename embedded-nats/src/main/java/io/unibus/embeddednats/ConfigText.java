@@ -157,7 +157,6 @@ final class ConfigText {
             line("}");
         }
         config.systemAccount.ifPresent(account -> value("system_account", account));
-        config.noAuthUser.ifPresent(user -> value("no_auth_user", user));
         config.authCallout.ifPresent(callout -> {
             line("authorization {");
             line("  timeout: " + callout.timeout().toMillis() / 1000.0);
@@ -197,11 +196,7 @@ final class ConfigText {
     }
 
     private static List<String> exports(NatsAccount account, ServerConfig config) {
-        Stream<String> streams = Stream.concat(
-                        account.exports().stream(),
-                        config.renamedImports.stream()
-                                .filter(renamed -> renamed.from().equals(account.name()))
-                                .map(renamed -> new SharedSubject(renamed.subject(), renamed.to())))
+        Stream<String> streams = account.exports().stream()
                 .map(export -> "stream: " + ConfigQuoting.quoted(export.subject()) + ", accounts: "
                         + quotedList(List.of(export.account())));
         Stream<String> services = config.links.stream()
@@ -215,12 +210,7 @@ final class ConfigText {
     }
 
     private static List<String> imports(NatsAccount account, ServerConfig config) {
-        Stream<String> streams = Stream.concat(
-                account.imports().stream().map(imported -> source("stream", imported.account(), imported.subject())),
-                config.renamedImports.stream()
-                        .filter(renamed -> renamed.to().equals(account.name()))
-                        .map(renamed -> source("stream", renamed.from(), renamed.subject()) + ", to: "
-                                + ConfigQuoting.quoted(renamed.targetSubject())));
+        Stream<String> streams = account.imports().stream().map(imported -> source("stream", imported.account(), imported.subject()));
         Stream<String> services = config.links.stream()
                 .filter(link -> link.from().equals(account.name()))
                 .map(link -> source("service", link.relay(config.links), link.subject()));

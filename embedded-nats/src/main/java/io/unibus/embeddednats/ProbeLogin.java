@@ -18,7 +18,7 @@ public interface ProbeLogin {
      */
     Map<String, String> connectFields(String nonce);
 
-    /** Returns no login, for a server without authentication or with a {@code no_auth_user}. */
+    /** Returns no login, for a server without authentication. */
     static ProbeLogin none() {
         return nonce -> Map.of();
     }

@@ -100,7 +100,6 @@ class ServerConfigTest {
                 ServerConfig.builder("n").account(account).link(new OneWayLink("A", "s.>", "B", "t.>")),
                 "no account B");
         refuses(ServerConfig.builder("n").systemAccount("SYS"), "no system account SYS");
-        refuses(ServerConfig.builder("n").noAuthUser("x"), "no user x");
         refuses(
                 ServerConfig.builder("n")
                         .account(account)
