@@ -11,11 +11,8 @@ import unibus
 async def handle(job: unibus.IncomingJob) -> str:
     outcomes = []
     for number, size in enumerate(job.text.split()):
-        try:
-            value = await job.step(f"page {number}", functools.partial(operator.mul, sys.argv[2], int(size)))
-            outcomes.append(f"{value[-1]}{len(value)}")
-        except unibus.PermanentError as error:
-            outcomes.append(error.code)
+        value = await job.step(f"page {number}", functools.partial(operator.mul, sys.argv[2], int(size)))
+        outcomes.append(f"{value[-1]}{len(value)}")
     await job.step("last", str)
     await job.wait_for_signal("go")
     return " ".join(outcomes)

@@ -1,19 +1,14 @@
 // The TypeScript worker of LargeStepWorkersIT, which also runs with released libraries.
 import { text } from 'node:stream/consumers';
-import { connect, PermanentError, type WorkerJob } from 'unibus';
+import { connect, type WorkerJob } from 'unibus';
 
 const [room = '', letter = '', executable] = process.argv.slice(2);
 
 async function handle(job: WorkerJob): Promise<string> {
   const outcomes: string[] = [];
   for (const size of job.text.split(' ')) {
-    try {
-      const value = await job.step(`page ${outcomes.length}`, () => letter.repeat(Number(size)));
-      outcomes.push(`${value.at(-1)}${value.length}`);
-    } catch (error) {
-      if (!(error instanceof PermanentError)) throw error;
-      outcomes.push(error.code);
-    }
+    const value = await job.step(`page ${outcomes.length}`, () => letter.repeat(Number(size)));
+    outcomes.push(`${value.at(-1)}${value.length}`);
   }
   await job.step('last', () => '');
   await job.waitForSignal('go');

@@ -1,13 +1,11 @@
 package io.unibus.ordinary;
 
-/** The reasons why a handler is wrong with some version. Those that remain are the known breaks of this tree. */
+/** The reasons why a handler is wrong with some version. Those that remain are the known limits of this tree. */
 enum Cause {
     WAIT_ENDS_RUN(false, "In 0.5.0, each wait ends the run at once, with its branches and all that it has not stored."),
     NO_ORDER(false, "0.5.0 stores neither the winner of a race nor a time-out."),
-    ENDLESS_REFUSALS(false, "The releases refuse the calls of an ended run at once and for ever."),
+    ENDLESS_REFUSALS(false, "0.5.0 and 0.6.0 refuse the calls of an ended run at once and for ever."),
     UNBOUNDED_HOLD(false, "0.6.0 holds a stored step for events that cannot come before it."),
-    WRONG_TIME_OUT(false, "After a time-out has failed an attempt, TypeScript of 0.6.0 can forget an earlier one."),
-    UNORDERED_END(false, "After a handler has ended, 0.6.0 gives its steps their outcomes in any order."),
     SHARED_SLOT(false, "0.6.0 resumes a handler after another job has used its only slot."),
     NEEDS_OPTION(true, "Since 0.6.0, a handler lives on while it waits, unless its service parks at once."),
     FINAL_TIME_OUT(true, "Since 0.6.0, a native time-out that the handler has caught outlives its attempt."),

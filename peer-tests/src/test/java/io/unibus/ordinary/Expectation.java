@@ -44,7 +44,7 @@ final class Expectation {
         return this;
     }
 
-    /** Sets the option in this tree. The releases lack it. */
+    /** Sets the option, except in the releases before 0.7.0, which lack it. */
     Expectation parkAtOnce() {
         parksAtOnce = true;
         return this;
@@ -117,11 +117,10 @@ final class Expectation {
         return timeLimit.map(request::timeLimit).orElse(request);
     }
 
-    /** Returns the first difference that is listed for a language and a setup. */
-    Optional<Difference> difference(Language language, Setup setup) {
+    /** Returns the first difference that is listed for a setup. */
+    Optional<Difference> difference(Setup setup) {
         return differences.stream()
-                .filter(known ->
-                        known.languages().contains(language) && known.setups().contains(setup))
+                .filter(known -> known.setups().contains(setup))
                 .findFirst();
     }
 }

@@ -10,9 +10,7 @@ import static io.unibus.ordinary.Cause.OPEN_TRANSACTION;
 import static io.unibus.ordinary.Cause.PAUSING_BRANCH;
 import static io.unibus.ordinary.Cause.SHARED_SLOT;
 import static io.unibus.ordinary.Cause.UNBOUNDED_HOLD;
-import static io.unibus.ordinary.Cause.UNORDERED_END;
 import static io.unibus.ordinary.Cause.WAIT_ENDS_RUN;
-import static io.unibus.ordinary.Cause.WRONG_TIME_OUT;
 import static io.unibus.ordinary.Difference.always;
 import static io.unibus.ordinary.Difference.sometimes;
 import static io.unibus.ordinary.Expectation.handler;
@@ -21,9 +19,6 @@ import static io.unibus.ordinary.Language.PYTHON;
 import static io.unibus.ordinary.Language.TYPESCRIPT;
 import static io.unibus.ordinary.Setup.FROM_0_5;
 import static io.unibus.ordinary.Setup.FROM_0_6;
-import static io.unibus.ordinary.Setup.NOW;
-import static io.unibus.ordinary.Setup.ON_0_5;
-import static io.unibus.ordinary.Setup.ON_0_6;
 import static io.unibus.ordinary.Symptom.EFFECTS;
 import static io.unibus.ordinary.Symptom.FAILS;
 import static io.unibus.ordinary.Symptom.HANGS;
@@ -40,15 +35,15 @@ import java.util.List;
  * no hold runs out of patience.
  */
 final class Expectations {
-    private static final Difference CROWDED = always(NEEDS_OPTION, FAILS).on(ON_0_6, FROM_0_6);
-    private static final Difference CROWDED_NOW = always(NEEDS_OPTION, FAILS).on(NOW);
+    private static final Difference CROWDED = always(NEEDS_OPTION, FAILS).on(FROM_0_6);
+    private static final Difference ALWAYS_CROWDED = always(NEEDS_OPTION, FAILS).todayAndOn(FROM_0_6);
     private static final Difference MAY_STALL =
-            sometimes(UNBOUNDED_HOLD, STALLS).on(ON_0_6, FROM_0_6);
+            sometimes(UNBOUNDED_HOLD, STALLS).on(FROM_0_6);
     private static final Difference PAYS_TWICE =
-            always(NO_ORDER, EFFECTS, RESULT).on(ON_0_5, FROM_0_5);
-    private static final Difference CUT_SHORT = always(WAIT_ENDS_RUN, HANGS).on(ON_0_5, FROM_0_5);
+            always(NO_ORDER, EFFECTS, RESULT).on(FROM_0_5);
+    private static final Difference CUT_SHORT = always(WAIT_ENDS_RUN, HANGS).on(FROM_0_5);
     private static final Difference MAY_ORDER_TWICE =
-            sometimes(NO_ORDER, EFFECTS).on(ON_0_5, FROM_0_5);
+            sometimes(NO_ORDER, EFFECTS).on(FROM_0_5);
 
     /** The lines start in this order. The first has no timer, and warms the workers up. */
     static final List<Expectation> ALL = List.of(
@@ -59,10 +54,8 @@ final class Expectations {
                     .timeLimit(7)
                     .effects(36, "mail")
                     .attempts(2, 6)
-                    .but(sometimes(UNBOUNDED_HOLD, FAILS, STALLS).on(ON_0_6, FROM_0_6)),
-            handler("limitWithRetries")
-                    .effects(12, "call")
-                    .but(always(UNBOUNDED_HOLD, STALLS).on(ON_0_6).in(PYTHON, TYPESCRIPT)),
+                    .but(sometimes(UNBOUNDED_HOLD, FAILS, STALLS).on(FROM_0_6)),
+            handler("limitWithRetries").effects(12, "call"),
             handler("callerRunsPool").onlyIn(JAVA).effects(12, "upload").but(MAY_STALL),
             handler("readThenStep").effects(12, "upload").but(MAY_STALL),
             handler("settledBatch").effects(12, "call").attempts(2, 2).but(MAY_STALL),
@@ -76,37 +69,31 @@ final class Expectations {
                     .effects("card", "receipt", "upload")
                     .attempts(3, 3)
                     .but(MAY_STALL),
-            handler("ampleTimer")
-                    .effects("prepare")
-                    .effects(6, "card")
-                    .but(always(UNBOUNDED_HOLD, EFFECTS, FAILS, STALLS)
-                            .on(ON_0_6)
-                            .in(PYTHON, TYPESCRIPT)),
+            handler("ampleTimer").effects("prepare").effects(6, "card"),
             handler("alertAndRaise")
                     .timeLimit(13)
                     .effects("alert", "index", "upload")
                     .attempts(2, 2)
-                    .but(always(UNBOUNDED_HOLD, FAILS, STALLS).on(ON_0_6, FROM_0_6)),
+                    .but(always(UNBOUNDED_HOLD, FAILS, STALLS).on(FROM_0_6)),
             handler("pauseBesideTimer")
                     .effects("prepare", "card", "remind")
-                    .but(sometimes(PAUSING_BRANCH, EFFECTS, FAILS).on(ON_0_6, NOW, FROM_0_6)),
+                    .but(sometimes(PAUSING_BRANCH, EFFECTS, FAILS).todayAndOn(FROM_0_6)),
             handler("sharedLimit")
                     .onlyIn(TYPESCRIPT)
                     .effects(12, "call")
-                    .but(sometimes(LIMIT_OF_ALL_JOBS, STALLS_NOW).on(NOW, FROM_0_6))
+                    .but(sometimes(LIMIT_OF_ALL_JOBS, STALLS_NOW).todayAndOn(FROM_0_6))
                     .but(MAY_STALL),
 
             // What a handler holds while it waits
             handler("scratchFile")
                     .backlog(5, 1)
                     .result("#")
-                    .but(always(SHARED_SLOT, RESULT).on(ON_0_6, FROM_0_6)),
+                    .but(always(SHARED_SLOT, RESULT).on(FROM_0_6)),
             handler("fileLock").backlog(3, 1).effects("copy").parkAtOnce().but(CROWDED),
             handler("fileLock")
                     .backlog(3, 1)
                     .effects("copy")
-                    .but(CROWDED)
-                    .but(CROWDED_NOW)
+                    .but(ALWAYS_CROWDED)
                     .but(sometimes(NEEDS_OPTION, FAILS).on(FROM_0_5)),
             handler("connectionPool")
                     .backlog(6, 2)
@@ -115,24 +102,24 @@ final class Expectations {
                     .but(CROWDED),
             handler("largePicture").backlog(8, 2).effects("scale").parkAtOnce().but(CROWDED),
             handler("watchdog").effects(7, "look").parkAtOnce().but(CROWDED),
-            handler("watchdog").effects(7, "look").but(CROWDED).but(CROWDED_NOW),
+            handler("watchdog").effects(7, "look").but(ALWAYS_CROWDED),
             handler("transactionInSteps").backlog(3, 1).result("debit+credit"),
             handler("transactionAroundWait")
                     .backlog(4, 1)
                     .result("debit+credit")
-                    .but(always(OPEN_TRANSACTION, RESULT).on(ON_0_5, NOW, FROM_0_5))
-                    .but(sometimes(OPEN_TRANSACTION, RESULT).on(ON_0_6, FROM_0_6)),
+                    .but(always(OPEN_TRANSACTION, RESULT).todayAndOn(FROM_0_5))
+                    .but(sometimes(OPEN_TRANSACTION, RESULT).on(FROM_0_6)),
 
             // Time-outs that the handler catches
             handler("caughtTimeOuts")
                     .effects(2, "shop")
                     .attempts(2, 2)
                     .errorNames("shop")
-                    .but(always(FINAL_TIME_OUT, FAILS).on(ON_0_6, NOW, FROM_0_5, FROM_0_6)),
+                    .but(always(FINAL_TIME_OUT, FAILS).todayAndOn(FROM_0_5, FROM_0_6)),
             handler("timeOutsInsideSteps").effects(2, "shop").attempts(2, 2),
             handler("signalBesideStep")
                     .result("confirmed")
-                    .but(always(EARLIER_TIME_OUT, RESULT).on(ON_0_6, NOW, FROM_0_6)),
+                    .but(always(EARLIER_TIME_OUT, RESULT).todayAndOn(FROM_0_6)),
             handler("fallbackThenError")
                     .backlog(2, 1)
                     .effects("invoice")
@@ -142,25 +129,19 @@ final class Expectations {
                     .backlog(2, 1)
                     .effects("invoice", "ship")
                     .attempts(2, 2)
-                    .but(PAYS_TWICE)
-                    .but(always(WRONG_TIME_OUT, RESULT).on(ON_0_6).in(TYPESCRIPT)),
-            handler("fallbackThenSleep")
-                    .backlog(2, 1)
-                    .effects("invoice")
-                    .but(always(WAIT_ENDS_RUN, EFFECTS).on(ON_0_5)),
+                    .but(PAYS_TWICE),
+            handler("fallbackThenSleep").backlog(2, 1).effects("invoice"),
 
             // Code that lives beside a wait
             handler("mailAfterPause").backlog(3, 1).effects("mail").but(CUT_SHORT),
             handler("mailBesidePolling")
                     .onlyIn(PYTHON, TYPESCRIPT)
                     .backlog(3, 1)
-                    .effects("mail")
-                    .but(sometimes(WAIT_ENDS_RUN, RESULT, EFFECTS).on(ON_0_5)),
+                    .effects("mail"),
             handler("declinedBesideSleep")
                     .onlyIn(PYTHON, TYPESCRIPT)
                     .backlog(2, 1)
-                    .effects("invoice")
-                    .but(sometimes(WAIT_ENDS_RUN, EFFECTS).on(ON_0_5)),
+                    .effects("invoice"),
             handler("mailAfterQuery")
                     .onlyIn(TYPESCRIPT)
                     .backlog(3, 1)
@@ -176,11 +157,7 @@ final class Expectations {
                     .backlog(3, 1)
                     .effects("mail")
                     .but(CUT_SHORT),
-            handler("queryUntilStopped")
-                    .onlyIn(TYPESCRIPT)
-                    .backlog(3, 1)
-                    .effects("work")
-                    .but(always(WAIT_ENDS_RUN, HANGS).on(ON_0_5)),
+            handler("queryUntilStopped").onlyIn(TYPESCRIPT).backlog(3, 1).effects("work"),
             handler("errorAfterRace")
                     .onlyIn(TYPESCRIPT)
                     .backlog(3, 1)
@@ -211,14 +188,13 @@ final class Expectations {
                     .onlyIn(PYTHON, TYPESCRIPT)
                     .effects("order")
                     .attempts(3, 3)
-                    .but(MAY_ORDER_TWICE)
-                    .but(sometimes(UNORDERED_END, EFFECTS).on(ON_0_6)),
+                    .but(MAY_ORDER_TWICE),
 
             // A loop that holds the event loop of a released worker for seconds
             handler("catchAllLoop")
                     .backlog(2, 1)
                     .blocksWorker()
-                    .but(always(ENDLESS_REFUSALS, EFFECTS).on(ON_0_5, ON_0_6, FROM_0_5, FROM_0_6)));
+                    .but(always(ENDLESS_REFUSALS, EFFECTS).on(FROM_0_5, FROM_0_6)));
 
     private Expectations() {}
 }

@@ -57,7 +57,7 @@ final class JavaWorker {
 
     private static ServiceOffer offer(String service, int slots, boolean parksAtOnce) {
         ServiceOffer offer = ServiceOffer.named(service).concurrency(slots);
-        return parksAtOnce ? offer.parkAtOnce(true) : offer; // the jars of the releases lack this method
+        return parksAtOnce ? offer.parkAtOnce(true) : offer; // the jars before 0.7.0 lack this method
     }
 
     private static ServiceHandle work(JobQueue queue, ServiceOffer offer, Method handler) {

@@ -1,6 +1,5 @@
 package io.unibus.ordinary;
 
-import io.unibus.client.CallException;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.IncomingJob;
@@ -25,15 +24,8 @@ final class LargeStepWorker {
     private static void handle(IncomingJob job, String letter) throws Exception {
         List<String> outcomes = new ArrayList<>();
         for (String size : job.text().split(" ", -1)) {
-            try {
-                String value = job.step("page " + outcomes.size(), () -> letter.repeat(Integer.parseInt(size)));
-                outcomes.add(value.substring(value.length() - 1) + value.length());
-            } catch (CallException e) {
-                if (!e.code().equals(CallException.TOO_LARGE)) {
-                    throw e;
-                }
-                outcomes.add(e.code());
-            }
+            String value = job.step("page " + outcomes.size(), () -> letter.repeat(Integer.parseInt(size)));
+            outcomes.add(value.substring(value.length() - 1) + value.length());
         }
         job.step("last", () -> "");
         job.waitForSignal(SignalWait.named("go"));

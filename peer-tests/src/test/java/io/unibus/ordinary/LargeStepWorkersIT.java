@@ -3,7 +3,6 @@ package io.unibus.ordinary;
 import static io.unibus.replay.WorkerTrees.THIS_TREE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.client.BusRoom;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
@@ -50,9 +49,7 @@ final class LargeStepWorkersIT {
 
     @BeforeEach
     void createQueue() {
-        BusRoom room = bus.queue("pages", "submitter", "worker").get(0);
-        room.upgrade();
-        jobs = room.jobs();
+        jobs = bus.queue("pages", "submitter", "worker").get(0).jobs();
     }
 
     @AfterEach
@@ -78,20 +75,9 @@ final class LargeStepWorkersIT {
 
     @ParameterizedTest
     @EnumSource(names = {"PYTHON", "TYPESCRIPT"})
-    void olderSharedGatewayRefusesThemAndTheRefusalStays(Language language) throws Exception {
-        JobHandle job = submit("917504 917505");
-        storeAndStop(start(worker(language, THIS_TREE, "a", sharedGateway(release()))), List.of(job));
-
-        start(worker(language, THIS_TREE, "b", Optional.empty()));
-
-        assertThat(resultOf(job)).isEqualTo("a917504 too-large");
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"PYTHON", "TYPESCRIPT"})
     void manyAtOnceFitIntoTheHeapOfAGateway(Language language) throws Exception {
         List<JobHandle> all = Stream.generate(() -> submit("16777216")).limit(8).toList();
-        storeAndStop(start(worker(language, THIS_TREE, "a", sharedGateway(THIS_TREE))), all);
+        storeAndStop(start(worker(language, THIS_TREE, "a", sharedGateway())), all);
         all.forEach(job -> job.signal("go", ""));
 
         start(worker(language, THIS_TREE, "b", Optional.empty()));
@@ -118,13 +104,13 @@ final class LargeStepWorkersIT {
     }
 
     private Path release() throws IOException, InterruptedException {
-        return WorkerTrees.release(Version.RELEASE_0_6.commit().orElseThrow(), directory);
+        return WorkerTrees.release(Version.RELEASE_0_7.commit().orElseThrow(), directory);
     }
 
-    private Optional<Path> sharedGateway(Path tree) throws IOException {
+    private Optional<Path> sharedGateway() throws IOException {
         Path home = Files.createTempDirectory(directory, "");
         Path socket = home.resolve("socket");
-        start(processOf(List.of(WorkerTrees.writeLauncher(home), "gateway", "--socket", socket.toString()), tree));
+        start(processOf(List.of(WorkerTrees.writeLauncher(home), "gateway", "--socket", socket.toString()), THIS_TREE));
         Polling.everyMillis(100).await("the gateway listens", () -> Files.exists(socket));
         return Optional.of(socket);
     }

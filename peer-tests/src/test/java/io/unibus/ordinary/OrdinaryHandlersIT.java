@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that ordinary handlers give what {@link Expectations} says: with the last two releases, with this tree, and across an upgrade.
+ * Tests that ordinary handlers give what {@link Expectations} says: with the last release, with this tree, and across upgrades.
  * {@code -Dunibus.language} selects a language, and {@code -Dunibus.handler} a handler.
  */
 final class OrdinaryHandlersIT {
@@ -70,7 +70,7 @@ final class OrdinaryHandlersIT {
         for (Version version : Version.values()) {
             workers.put(version, launcher.start(language, version));
         }
-        List<Verdict> verdicts = run(language, expectations(language));
+        List<Verdict> verdicts = run(expectations(language));
 
         System.out.println(tabulate(language, verdicts));
         List<String> surprises = verdicts.stream()
@@ -104,7 +104,7 @@ final class OrdinaryHandlersIT {
     }
 
     /** Runs the trials side by side. Each setup has queues of its own. */
-    private List<Verdict> run(Language language, List<Expectation> lines) throws Exception {
+    private List<Verdict> run(List<Expectation> lines) throws Exception {
         // A wait hears only the job's submitter and the owners, and some handlers signal their own jobs.
         UnibusClient owner = bus.connect("worker", UnibusClientBuilder::stateless);
         Map<Setup, BusRoom> queues = new EnumMap<>(Setup.class);
@@ -115,11 +115,11 @@ final class OrdinaryHandlersIT {
             }
             for (Setup setup : Setup.values()) {
                 if (lines.indexOf(line) % SERVICES_PER_QUEUE == 0) {
-                    queues.put(setup, createQueue(owner));
+                    queues.put(setup, owner.createRoom(Optional.empty(), QUEUE));
                 }
                 String service = String.join("-", line.key(), setup.name(), String.valueOf(trials.size()));
                 Path files = directory.resolve(service.toLowerCase(Locale.ROOT).replace('_', '-'));
-                Trial trial = new Trial(new Verdict(line, language, setup), workers, queues.get(setup), files);
+                Trial trial = new Trial(new Verdict(line, setup), workers, queues.get(setup), files);
                 long start = System.nanoTime();
                 trial.start();
                 trials.add(threads.submit(trial::finish));
@@ -143,12 +143,6 @@ final class OrdinaryHandlersIT {
                 .multipliedBy(line.jobs)
                 .plus(startTime.multipliedBy(2))
                 .toMillis());
-    }
-
-    private static BusRoom createQueue(UnibusClient owner) {
-        BusRoom room = owner.createRoom(Optional.empty(), QUEUE);
-        room.upgrade();
-        return room;
     }
 
     /** Returns a row for each handler and a column for each setup, and below them the reasons of the known differences. */

@@ -2,9 +2,9 @@ package io.unibus.ordinary;
 
 /** The ways in which jobs can differ from what their handler must give. */
 enum Symptom {
-    /** A hold of a release has run out of patience. */
+    /** A hold of 0.6.0 has run out of patience. */
     STALLS,
-    /** A hold of this tree has run out of patience. */
+    /** A hold under today's rules has run out of patience. */
     STALLS_NOW,
     /** A job waits for a signal that cannot come, or has not got on within the limit for hangs. */
     HANGS,

@@ -65,20 +65,17 @@ final class Trial {
     }
 
     private void work(Version version) {
-        boolean parksAtOnce = expectation.parksAtOnce && version == Version.THIS_TREE;
+        boolean parksAtOnce = expectation.parksAtOnce && version.hasTodaysRules();
         workers.get(version).work(service, room.id().value(), expectation.key(), expectation.slots, parksAtOnce);
     }
 
-    /** Waits until each job meets a condition. Returns false if one hangs, or if a release has shown the stall that it is known for. */
-    private boolean awaitAll(Predicate<JobDetails> condition) throws IOException {
+    /** Waits until each job meets a condition. Returns false if one hangs. */
+    private boolean awaitAll(Predicate<JobDetails> condition) {
         for (JobHandle job : jobs) {
             boolean isInTime = POLLING.holdsWithin(HangLimit.DURATION, () -> {
                 JobDetails details = job.details();
-                return condition.test(details) || isStuck(details) || hasShownStall();
+                return condition.test(details) || isStuck(details);
             });
-            if (hasShownStall()) {
-                return false;
-            }
             JobDetails details = job.details();
             if (!isInTime || isStuck(details)) {
                 verdict.add(
@@ -98,12 +95,6 @@ final class Trial {
                         .isEmpty();
     }
 
-    private boolean hasShownStall() throws IOException {
-        return setup == Setup.ON_0_6
-                && verdict.allows(Symptom.STALLS)
-                && !lostPatience(setup.first).isEmpty();
-    }
-
     private static Optional<String> awaitedSignal(JobDetails job) {
         return job.phase() == JobPhase.DELAYED ? job.awaitedSignal() : Optional.empty();
     }
@@ -119,7 +110,7 @@ final class Trial {
 
     private void judge() throws IOException {
         for (Version version : Version.values()) {
-            Symptom symptom = version == Version.THIS_TREE ? Symptom.STALLS_NOW : Symptom.STALLS;
+            Symptom symptom = version.hasTodaysRules() ? Symptom.STALLS_NOW : Symptom.STALLS;
             lostPatience(version).forEach(warning -> verdict.add(symptom, warning));
         }
         for (int number = 0; number < jobs.size(); number++) {

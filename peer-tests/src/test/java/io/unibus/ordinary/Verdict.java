@@ -16,17 +16,17 @@ final class Verdict {
     private final Optional<Difference> known;
     private final Map<Symptom, List<String>> findings = new EnumMap<>(Symptom.class);
 
-    Verdict(Expectation expectation, Language language, Setup setup) {
+    Verdict(Expectation expectation, Setup setup) {
         this.expectation = expectation;
         this.setup = setup;
-        this.known = expectation.difference(language, setup);
+        this.known = expectation.difference(setup);
     }
 
     void add(Symptom symptom, String finding) {
         findings.computeIfAbsent(symptom, absent -> new ArrayList<>()).add(finding);
     }
 
-    boolean allows(Symptom symptom) {
+    private boolean allows(Symptom symptom) {
         return known.filter(difference -> difference.symptoms().contains(symptom))
                 .isPresent();
     }

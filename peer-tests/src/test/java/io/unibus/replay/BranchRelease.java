@@ -1,10 +1,14 @@
 package io.unibus.replay;
 
-/** The releases beside which {@link BranchesIT} runs handlers. */
+/** The releases whose waiting jobs {@link BranchesIT} lets this tree finish. */
 enum BranchRelease {
     V0_4("7d03c53", 100),
     V0_5("e022c526", 100),
-    V0_6("7a975587", 300);
+    V0_6("7a975587", 300),
+    V0_7("54e4ab6f", 300);
+
+    /** The only one whose library must work with this gateway, and whose workers must work beside those of this tree. */
+    static final BranchRelease LAST = V0_7;
 
     final String commit;
 
@@ -20,7 +24,7 @@ enum BranchRelease {
         return switch (this) {
             case V0_4 -> Family.RELEASE_0_4;
             case V0_5 -> Family.RELEASE_0_5;
-            case V0_6 -> seed % 8 == 0 ? Family.RELEASE_0_6_TIMERS : Family.RELEASE_0_6;
+            case V0_6, V0_7 -> seed % 8 == 0 ? Family.RELEASE_0_6_TIMERS : Family.RELEASE_0_6;
         };
     }
 
@@ -32,16 +36,6 @@ enum BranchRelease {
     /** Returns how many handlers to try, in order to find so many right ones. */
     int candidatesFor(int count) {
         return storesOrder() ? count * 5 / 4 : 2 * count - 1;
-    }
-
-    /** Returns a family whose handlers all obey its guides. */
-    Family familyOfGuides() {
-        return storesOrder() ? Family.LAW : Family.ONE_WAIT;
-    }
-
-    /** Returns the number of handlers for tests that mix it with this tree. */
-    int mixedSeeds() {
-        return seeds / 3;
     }
 
     /** Returns whether it stores the order of a run's events, and so the winners of races. */

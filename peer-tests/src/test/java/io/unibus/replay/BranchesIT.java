@@ -40,6 +40,7 @@ final class BranchesIT {
     private static final int SEEDS = 2_000;
     private static final int LIMIT_SEEDS = 200;
     private static final int TIMER_SEEDS = 300;
+    private static final int MIXED_SEEDS = 100;
     private static final int DESCRIBED = Integer.getInteger("unibus.traces", 5);
 
     /** The patience where hangs are expected, and fail no test. */
@@ -94,16 +95,14 @@ final class BranchesIT {
         sideBySide(libraries(), bench -> bench.checkHandlersOf(release));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V0_5", "V0_6"})
-    void releasedLibraryWorksWithThisGateway(BranchRelease release) {
-        sideBySide(libraries(), bench -> bench.checkLibraryOf(release));
+    @Test
+    void releasedLibraryWorksWithThisGateway() {
+        sideBySide(libraries(), bench -> bench.checkLibraryOf(BranchRelease.LAST));
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"V0_5", "V0_6"})
-    void releasedWorkersTakeTurnsWithNewOnes(BranchRelease release) {
-        sideBySide(libraries(), bench -> bench.checkTurnsWith(release));
+    @Test
+    void releasedWorkersTakeTurnsWithNewOnes() {
+        sideBySide(libraries(), bench -> bench.checkTurnsWith(BranchRelease.LAST));
     }
 
     /** Runs a check in several languages at once, since a few hundred handlers spend most of their time waiting to park. */
@@ -184,7 +183,7 @@ final class BranchesIT {
         }
 
         void checkLibraryOf(BranchRelease release) throws IOException, InterruptedException {
-            List<BranchTrial> trials = trials(language, count(release.mixedSeeds()), seed -> release.familyOfGuides());
+            List<BranchTrial> trials = trials(language, count(MIXED_SEEDS), seed -> Family.LAW);
             try (BranchWorker worker = start(release, THIS_TREE)) {
                 driver.run(trials, List.of(worker), BranchDriver.PATIENCE);
             }
@@ -192,8 +191,7 @@ final class BranchesIT {
         }
 
         void checkTurnsWith(BranchRelease release) throws IOException, InterruptedException {
-            List<BranchTrial> oldFirst =
-                    trials(language, count(release.mixedSeeds()), seed -> release.familyOfGuides());
+            List<BranchTrial> oldFirst = trials(language, count(MIXED_SEEDS), seed -> Family.LAW);
             List<BranchTrial> newFirst = again(oldFirst);
             try (BranchWorker old = start(release, treeOf(release));
                     BranchWorker current = start()) {
@@ -210,10 +208,12 @@ final class BranchesIT {
                     : launcher(driver).start(language);
         }
 
-        /** Starts a released library. Its stalls do not count, since the replays of 0.6.0 are known to have them. */
+        /** Starts a released library. Stalls count only for the last release, since the replays of 0.6.0 are known to have them. */
         private BranchWorker start(BranchRelease release, Path gateway) throws IOException, InterruptedException {
             return launcher((key, run, event, id, outcome) ->
-                            event.equals(BranchWorker.STALL) ? "-" : driver.report(key, run, event, id, outcome))
+                            event.equals(BranchWorker.STALL) && release != BranchRelease.LAST
+                                    ? "-"
+                                    : driver.report(key, run, event, id, outcome))
                     .start(language, treeOf(release), gateway);
         }
 

@@ -49,12 +49,10 @@ enum Family {
     RELEASE_0_4,
     /** Handlers of which many are right with 0.5.0. */
     RELEASE_0_5,
-    /** Handlers of which most are right with 0.6.0, races included. */
+    /** Handlers of which most are right since 0.6.0, races included. */
     RELEASE_0_6,
     /** Those of {@link #SEQUENTIAL_TIMERS} that wait for an upgrade. */
-    RELEASE_0_6_TIMERS,
-    /** Handlers that obey the guides of 0.5.0. */
-    ONE_WAIT;
+    RELEASE_0_6_TIMERS;
 
     List<Pattern> patterns() {
         return switch (this) {
@@ -117,20 +115,6 @@ enum Family {
             case BRANCHED_TIMERS -> RACES.with(ANY_TIMER, ANY_TIMER, ANY_TIMER, ANY_TIMER, SHORT_TIMER, SHORT_TIMER);
             case SEQUENTIAL_TIMERS, RELEASE_0_6_TIMERS ->
                 List.of(STEP, SLEEP, JOIN, SIGNAL, SHORT_TIMER, SHORT_TIMER, AMPLE_TIMER, SEQUENCE);
-            case ONE_WAIT ->
-                List.of(
-                        STEP,
-                        FAILING_STEP,
-                        KEPT_FAILURE,
-                        SLEEP,
-                        JOIN,
-                        SIGNAL,
-                        QUESTION,
-                        DEADLINE,
-                        STEPS_BESIDE_WAIT,
-                        STEPS_BESIDE_WAIT,
-                        SEQUENCE,
-                        OUTER_STEP);
         };
     }
 

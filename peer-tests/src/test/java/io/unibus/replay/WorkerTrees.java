@@ -62,9 +62,15 @@ public final class WorkerTrees {
 
     /** Returns a process of the user {@code worker}, with the Python library of a tree and the classes of this test. */
     public static ProcessBuilder processOf(List<String> command, TestBus bus, Path library) {
+        ProcessBuilder process = processOf(command, library);
+        process.environment().put("UNIBUS_PROFILE", bus.profile("worker").file().toString());
+        return process;
+    }
+
+    /** Returns such a process without a user. */
+    public static ProcessBuilder processOf(List<String> command, Path library) {
         ProcessBuilder process = new ProcessBuilder(command);
         process.environment().keySet().removeIf(name -> name.startsWith("UNIBUS_"));
-        process.environment().put("UNIBUS_PROFILE", bus.profile("worker").file().toString());
         process.environment().put("JAVA_HOME", System.getProperty("java.home"));
         process.environment().put("COMPILER_OPTIONS", System.getProperty("unibus.compiler.options", ""));
         process.environment().put("CLASSPATH", System.getProperty("java.class.path"));
