@@ -111,7 +111,7 @@ final class MaintenanceDrillIT {
         jobs.stop();
     }
 
-    /** Requires what this build adds to the files of the last release, which must read them all the same. */
+    /** Requires that this build has written what it learns of a cluster, so that the last release must read it. */
     private static void requireNewData(DrillSite site) {
         List<DrillMachine> hosts = site.hostsInService();
         if (hosts.size() > 1) {

@@ -43,7 +43,7 @@ final class ReleasedRunsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.6")
+    @ValueSource(strings = {"0.6", "0.7"})
     void decisionsTurnsAndArchiveContinue(String version) throws Exception {
         ReleaseFixture fixture = unpack(version, "sqlite");
         URI node = startNode(fixture.dataDir(), "sqlite");
@@ -52,7 +52,7 @@ final class ReleasedRunsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.6")
+    @ValueSource(strings = {"0.6", "0.7"})
     void bucketsHoldTheSameRuns(String version) throws Exception {
         ReleaseFixture fixture = unpack(version, "kv");
         URI node = startNode(fixture.dataDir(), "kv");
@@ -61,7 +61,7 @@ final class ReleasedRunsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.6")
+    @ValueSource(strings = {"0.6", "0.7"})
     void snapshotRestoresDecisionsAndTurns(String version) throws Exception {
         ReleaseFixture fixture = unpack(version, "kv");
         Path restored = scenario.directory("restored");
@@ -72,7 +72,7 @@ final class ReleasedRunsIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.6")
+    @ValueSource(strings = {"0.6", "0.7"})
     void devFolderKeepsItsProfileValueAndParkedJob(String version) throws Exception {
         Path project = unpack(version, "dev").directory();
         ProcessBuilder command =

@@ -19,7 +19,8 @@ import java.util.zip.ZipInputStream;
  * An unpacked copy of what a release really stored. {@code dev/make-release-fixtures} makes the archives, and says what
  * is in them.
  *
- * @param store {@code sqlite} or {@code kv}, or {@code dev} for the folder of {@code unibus dev}
+ * @param store {@code sqlite} or {@code kv}, {@code dev} for the folder of {@code unibus dev}, or {@code handlers} for the parked
+ *     handlers in SQLite
  */
 public record ReleaseFixture(String store, Path directory) {
     /**
@@ -85,7 +86,8 @@ public record ReleaseFixture(String store, Path directory) {
 
     /** Starts a node of this build on the data directory, with the name and the options that the release had. */
     public TestNode startNode() {
+        String kind = store.equals("handlers") ? "sqlite" : store;
         return TestNode.start(
-                dataDir(), Map.of(NodeOption.NAME, "fixture", NodeOption.STORE, store, NodeOption.BUS_AUTH, "off"));
+                dataDir(), Map.of(NodeOption.NAME, "fixture", NodeOption.STORE, kind, NodeOption.BUS_AUTH, "off"));
     }
 }

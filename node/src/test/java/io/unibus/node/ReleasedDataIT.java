@@ -22,6 +22,7 @@ import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobAnswer;
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
@@ -38,6 +39,7 @@ import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Handle;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
@@ -57,6 +59,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -73,7 +76,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>{@code node/src/test/resources/releases} has what a release really stored, with its snapshots and responses.
  * {@code dev/make-release-fixtures VERSION COMMIT} makes these archives, and this test opens them: add each release
- * here, in {@code ReleasedRunsIT} and in {@code ReleasedStateDirectoryTest}. The messages and files of 0.1 to 0.6 expire from December 2036 on.
+ * here, in {@code ReleasedRunsIT}, {@code ReleasedHandlersIT} and {@code ReleasedStateDirectoryTest}. The messages and files of 0.1 to 0.7 expire from December 2036 on.
  */
 final class ReleasedDataIT {
     private static final Duration QUESTION_TIME_OUT = Duration.ofDays(3650);
@@ -99,7 +102,9 @@ final class ReleasedDataIT {
         "0.5, sqlite",
         "0.5, kv",
         "0.6, sqlite",
-        "0.6, kv"
+        "0.6, kv",
+        "0.7, sqlite",
+        "0.7, kv"
     })
     void nodeHasTheRecordsOfTheRelease(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
@@ -125,7 +130,9 @@ final class ReleasedDataIT {
         "0.5, sqlite",
         "0.5, kv",
         "0.6, sqlite",
-        "0.6, kv"
+        "0.6, kv",
+        "0.7, sqlite",
+        "0.7, kv"
     })
     void snapshotsAreImportedWhole(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
@@ -138,7 +145,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4", "0.5", "0.6"})
+    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7"})
     void commandsReadADatabaseBeforeTheFirstStartAndLeaveItAsItIs(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
         Path database = fixture.dataDir().resolve("unibus.db");
@@ -155,7 +162,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4", "0.5", "0.6"})
+    @CsvSource({"0.0", "0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7"})
     void bucketsAreRescuedBeforeTheFirstStart(String version) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -208,7 +215,9 @@ final class ReleasedDataIT {
         "0.5, sqlite",
         "0.5, kv",
         "0.6, sqlite",
-        "0.6, kv"
+        "0.6, kv",
+        "0.7, sqlite",
+        "0.7, kv"
     })
     void peerReadsTheHistoryAndGoesOnAtItsSavedPosition(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
@@ -256,7 +265,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1", "0.2", "0.3", "0.4", "0.5", "0.6"})
+    @CsvSource({"0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7"})
     void clusterKeyGivesTheSameAuthority(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -275,19 +284,21 @@ final class ReleasedDataIT {
         "0.5, sqlite",
         "0.5, kv",
         "0.6, sqlite",
-        "0.6, kv"
+        "0.6, kv",
+        "0.7, sqlite",
+        "0.7, kv"
     })
     void profileJobsAndInvitationRemainUsable(String version, String store) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
         try (TestNode node = fixture.startNode()) {
-            assertJobsContinue(node);
+            assertJobsAreSalvaged(node);
             assertInvitationHolds(fixture, node);
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"0.2, kv", "0.3, kv", "0.4, kv", "0.5, kv", "0.6, kv"})
+    @CsvSource({"0.2, kv", "0.3, kv", "0.4, kv", "0.5, kv", "0.6, kv", "0.7, kv"})
     void snapshotRestoresMessagesJobsAndInvitation(String version, String store) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -298,13 +309,24 @@ final class ReleasedDataIT {
                 UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"));
                 MessageHistory history = bob.room("team.log").history(From.beginning())) {
             assertThat(history).map(message -> describe(message)).isEqualTo(storedMessages("history.jsonl"));
-            assertJobsContinue(node);
+            assertJobsAreSalvaged(node);
             assertInvitationHolds(fixture, node);
         }
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3, sqlite", "0.3, kv", "0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv", "0.6, sqlite", "0.6, kv"})
+    @CsvSource({
+        "0.3, sqlite",
+        "0.3, kv",
+        "0.4, sqlite",
+        "0.4, kv",
+        "0.5, sqlite",
+        "0.5, kv",
+        "0.6, sqlite",
+        "0.6, kv",
+        "0.7, sqlite",
+        "0.7, kv"
+    })
     void queueSharedHistoryAndFileRemainUsable(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -315,7 +337,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.3, kv", "0.4, kv", "0.5, kv", "0.6, kv"})
+    @CsvSource({"0.3, kv", "0.4, kv", "0.5, kv", "0.6, kv", "0.7, kv"})
     void snapshotRestoresQueueSharedHistoryAndFile(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -329,7 +351,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv", "0.6, sqlite", "0.6, kv"})
+    @CsvSource({"0.4, sqlite", "0.4, kv", "0.5, sqlite", "0.5, kv", "0.6, sqlite", "0.6, kv", "0.7, sqlite", "0.7, kv"})
     void limitsHoldAndWaitingParentContinues(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -340,7 +362,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.4, kv", "0.5, kv", "0.6, kv"})
+    @CsvSource({"0.4, kv", "0.5, kv", "0.6, kv", "0.7, kv"})
     void snapshotRestoresLimitsAndWaitingParent(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -354,7 +376,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.5, sqlite", "0.5, kv", "0.6, sqlite", "0.6, kv"})
+    @CsvSource({"0.5, sqlite", "0.5, kv", "0.6, sqlite", "0.6, kv", "0.7, sqlite", "0.7, kv"})
     void questionsKeptFailuresAndNotesHold(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -364,7 +386,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.5, kv", "0.6, kv"})
+    @CsvSource({"0.5, kv", "0.6, kv", "0.7, kv"})
     void snapshotRestoresQuestionsKeptFailuresAndNotes(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -373,6 +395,125 @@ final class ReleasedDataIT {
 
         try (TestNode node = TestNode.start(restored, Map.of())) {
             assertShopContinues(fixture, node);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.7, sqlite", "0.7, kv"})
+    void jobsOfTwoMembersInASharedHistoryAreSalvaged(String version, String store) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+
+        try (TestNode node = fixture.startNode()) {
+            String asAlice = " --url " + node.http() + " --identity " + fixture.seed("alice");
+            assertThat(endedJobs("team.work" + asAlice))
+                    .containsExactly("Alice: alice-done gave DONE", "Bob: bob-failed has failed");
+            run("room create team.salvaged --queue" + asAlice);
+
+            try (UnibusClient alice = UnibusClient.connect(node.http(), fixture.seed("alice"))) {
+                JobQueue queue = alice.room("team.salvaged").jobs();
+                queue.work("shout", job -> job.reply(job.text() + "!"));
+
+                assertThat(alice.room("team.work").salvageJobs().copyTo(queue).values())
+                        .map(copy -> copy.await(HangLimit.DURATION).text())
+                        .containsExactly("alice-open!", "bob-open!");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0.3, sqlite, team.queue, waiting",
+        "0.6, kv, team.queue, waiting",
+        "0.7, sqlite, team.basic, open",
+        "0.7, kv, team.basic, open"
+    })
+    void plainQueueKeepsItsJobAndGainsFlowsWithTheNextLink(String version, String store, String room, String key) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+
+        try (TestNode node = fixture.startNode();
+                UnibusClient alice = UnibusClient.connect(node.http(), fixture.seed("alice"))) {
+            BusRoom queue = alice.room(room);
+            assertThat(queue.jobs().list())
+                    .filteredOn(job -> job.key().equals(Optional.of(key)))
+                    .map(JobInfo::state)
+                    .containsExactly(JobInfo.State.WAITING);
+            assertThatThrownBy(() -> queue.values().put("model", "small"))
+                    .isInstanceOfSatisfying(
+                            ProblemException.class, e -> assertThat(e.code()).isEqualTo("queue-not-upgraded"));
+
+            queue.rekey();
+
+            queue.values().put("model", "small");
+            try (UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
+                JobQueue jobs = bob.room(room).jobs();
+                jobs.work("shout", job -> job.reply(job.text() + "!"));
+                assertThat(resultOf(jobs, key)).isEqualTo(key + "!");
+                assertThat(bob.room(room).values().get("model").map(SharedValue::text))
+                        .contains("small");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.7, sqlite", "0.7, kv"})
+    void resizedQueueKeepsItsLimitsAndJobs(String version, String store) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+
+        try (TestNode node = fixture.startNode()) {
+            assertResizeHolds(fixture, node);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.7, kv"})
+    void snapshotRestoresAResizedQueue(String version, String store) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+        Path restored = directory.resolve("restored");
+
+        run("snapshot import " + fixture.snapshot() + " --data-dir " + restored);
+
+        try (TestNode node = TestNode.start(restored, Map.of())) {
+            assertResizeHolds(fixture, node);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.7"})
+    void largeStepIsReplayedFromItsFile(String version) throws IOException {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, "handlers", directory);
+        String page = Files.readString(directory.resolve("page.txt"));
+
+        try (TestNode node = fixture.startNode();
+                UnibusClient alice = UnibusClient.connect(node.http(), fixture.seed("alice"))) {
+            JobQueue jobs = alice.room("team.large").jobs();
+            JobHandle large = jobs.submit(JobRequest.to("read").key("large"));
+            jobs.work("read", job -> {
+                String stored = job.step("page", () -> "a new page");
+                job.waitForSignal("go");
+                job.reply(stored.length() + (stored.equals(page) ? " as stored" : " of another page"));
+            });
+
+            large.signal("go", "yes");
+
+            assertThat(large.await(HangLimit.DURATION).text()).isEqualTo("917505 as stored");
+        }
+    }
+
+    /** Asserts that the queue takes more than its first size of 2 MiB, and less than its new one. */
+    private static void assertResizeHolds(ReleaseFixture fixture, TestNode node) {
+        try (UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
+            BusRoom queue = bob.room("team.resized");
+            JobQueue jobs = queue.jobs();
+            jobs.work("shout", job -> job.reply(job.text() + "!"));
+
+            assertThat(queue.info().policy().history()).contains(new HistoryPolicy(Duration.ofDays(3650), 4 << 20));
+            assertThat(resultOf(jobs, "before")).isEqualTo("before!");
+            assertThat(resultOf(jobs, "after")).isEqualTo("after!");
+            JobRequest quarterOfAMebibyte = JobRequest.to("nobody").text("x".repeat(256 << 10));
+            IntStream.range(0, 9).forEach(number -> jobs.submit(quarterOfAMebibyte));
+            assertThatThrownBy(() -> IntStream.range(9, 16).forEach(number -> jobs.submit(quarterOfAMebibyte)))
+                    .isInstanceOfSatisfying(
+                            ProblemException.class, e -> assertThat(e.code()).isEqualTo("queue-full"));
         }
     }
 
@@ -577,25 +718,64 @@ final class ReleasedDataIT {
                 .toList();
     }
 
-    /** Asserts that finished jobs keep their outcomes, and that a worker takes the open ones. */
-    private void assertJobsContinue(TestNode node) throws IOException {
+    /** Asserts that the ended jobs of a history keep their outcomes, and that the open ones run in a queue. */
+    private void assertJobsAreSalvaged(TestNode node) throws IOException {
         Path profile = directory.resolve("people/erin");
-        assertThat(run("job list team.jobs --json --profile " + profile + " --url " + node.http()))
-                .isEqualTo(Files.readString(directory.resolve("jobs.json")).strip());
+        String asErin = " --profile " + profile + " --url " + node.http();
+        List<String> listed = JsonObject.parseArray(Files.readAllBytes(directory.resolve("jobs.json"))).stream()
+                .map(ReleasedDataIT::describeListed)
+                .toList();
+
+        assertThat(endedJobs("team.jobs" + asErin)).containsExactly("erin: done gave DONE", "erin: failed has failed");
+        run("room create team.salvaged --queue" + asErin);
+        run("job salvage team.jobs team.salvaged --yes" + asErin);
 
         try (UnibusClient erin = UnibusClient.builder(Profile.load(profile).update(List.of(node.http()), List.of()))
                 .connect()) {
-            JobQueue jobs = erin.room("team.jobs").jobs();
-            jobs.work("shout", job -> job.reply(job.text() + ", attempt " + job.attempt()));
+            assertThat(erin.room("team.jobs").salvageJobs().jobs())
+                    .map(job -> describe(job))
+                    .hasSize(4)
+                    .isEqualTo(listed);
+            JobQueue copies = erin.room("team.salvaged").jobs();
+            assertThat(copies.list()).map(job -> job.key().orElseThrow()).containsExactly("running", "waiting");
+            copies.work("shout", job -> job.reply(job.text() + "!"));
 
-            assertThat(resultOf(jobs, "waiting")).isEqualTo("waiting, attempt 1");
-            assertThat(resultOf(jobs, "running")).startsWith("running, attempt").doesNotEndWith(" 1");
-            assertThat(resultOf(jobs, "done")).isEqualTo("DONE");
-            assertThatThrownBy(() -> resultOf(jobs, "failed"))
-                    .isInstanceOfSatisfying(
-                            CallException.class, e -> assertThat(e.code()).isEqualTo(CallException.FAILED));
-            assertThat(jobs.list()).hasSize(4);
+            assertThat(resultOf(copies, "waiting")).isEqualTo("waiting!");
+            assertThat(resultOf(copies, "running")).isEqualTo("running!");
         }
+    }
+
+    /** Returns the submitter, the content and the outcome of each ended job of a history. */
+    private static List<String> endedJobs(String roomAndOptions) {
+        return run("job salvage --ended " + roomAndOptions)
+                .lines()
+                .map(ReleasedDataIT::json)
+                .map(job -> job.requiredString("submitter_name") + ": " + textOf(job, "content")
+                        + job.string("error")
+                                .map(code -> " has " + code)
+                                .orElseGet(() -> " gave " + textOf(job, "result")))
+                .toList();
+    }
+
+    private static String textOf(JsonObject job, String part) {
+        return job.object(part).orElseThrow().requiredString("text");
+    }
+
+    /** Describes a job that a release has listed. A running one now counts as waiting. */
+    private static String describeListed(JsonObject job) {
+        return List.of(
+                        job.requiredString("id"),
+                        job.requiredString("service"),
+                        job.string("key"),
+                        job.requiredString("state")
+                                .replace("running", "waiting")
+                                .toUpperCase(Locale.ROOT),
+                        job.string("error"),
+                        job.requiredLong("attempts"),
+                        job.requiredLong("max_attempts"),
+                        job.requiredInstant("submitted_at"),
+                        job.requiredString("submitter_name"))
+                .toString();
     }
 
     private static String resultOf(JobQueue jobs, String key) {
@@ -643,7 +823,9 @@ final class ReleasedDataIT {
             assertThat(now.statusCode()).as("%s", then).isEqualTo(then.status());
             if (then.status() == 200) {
                 Json old = Json.parse(then.body());
-                assertThat(withoutLaterFields(Json.parse(now.body()), old)).as("%s", then).isEqualTo(old);
+                assertThat(withoutLaterFields(Json.parse(now.body()), old))
+                        .as("%s", then)
+                        .isEqualTo(old);
                 if (then.path().contains("/keys/")) {
                     RoomKey key = RoomKey.fromJson(json(now.body()));
                     RoomId room = new RoomId(then.path().split("/", -1)[2]);
@@ -660,12 +842,16 @@ final class ReleasedDataIT {
         if (now instanceof JsonMap object && then instanceof JsonMap old) {
             Map<String, Json> kept = new LinkedHashMap<>(object.fields());
             kept.keySet().retainAll(old.fields().keySet());
-            kept.replaceAll((name, value) -> withoutLaterFields(value, old.get(name).orElseThrow()));
+            kept.replaceAll(
+                    (name, value) -> withoutLaterFields(value, old.get(name).orElseThrow()));
             return JsonMap.of(kept);
         }
-        if (now instanceof Json.Array array && then instanceof Json.Array old && array.values().size() == old.values().size()) {
+        if (now instanceof Json.Array array
+                && then instanceof Json.Array old
+                && array.values().size() == old.values().size()) {
             return Json.array(IntStream.range(0, old.values().size())
-                    .mapToObj(i -> withoutLaterFields(array.values().get(i), old.values().get(i)))
+                    .mapToObj(i -> withoutLaterFields(
+                            array.values().get(i), old.values().get(i)))
                     .toList());
         }
         return now;
@@ -700,6 +886,20 @@ final class ReleasedDataIT {
                 message.sentAt().toString(),
                 Long.toString(message.position().orElseThrow()),
                 message.text());
+    }
+
+    private static String describe(JobInfo job) {
+        return List.of(
+                        job.id(),
+                        job.service(),
+                        job.key(),
+                        job.state(),
+                        job.error(),
+                        job.attempts(),
+                        job.maxAttempts(),
+                        job.submitted(),
+                        job.submitterName().orElseThrow().value())
+                .toString();
     }
 
     private static String describe(JobAnswer answer) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Opens a state directory that a release really wrote. No node runs, so nothing can be fetched anew. */
 final class ReleasedStateDirectoryTest {
     @ParameterizedTest
-    @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4", "0.5", "0.6"})
+    @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4", "0.5", "0.6", "0.7"})
     void directoryHasTheChainsThatItsPeerSigned(String version, @TempDir Path directory) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
         List<ReleaseFixture.Answer> chains = fixture.answers().stream()
@@ -43,7 +43,7 @@ final class ReleasedStateDirectoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.3", "0.4", "0.5", "0.6"})
+    @ValueSource(strings = {"0.3", "0.4", "0.5", "0.6", "0.7"})
     void deletedRoomsKeepTheirTombstonesAndTheirOrder(String version, @TempDir Path directory) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
         List<RoomId> rooms = Files.readAllLines(directory.resolve("deleted.txt")).stream()
@@ -63,7 +63,7 @@ final class ReleasedStateDirectoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.3", "0.4", "0.5", "0.6"})
+    @ValueSource(strings = {"0.3", "0.4", "0.5", "0.6", "0.7"})
     void portKeepsTheMemberThatFirstOfferedIt(String version, @TempDir Path directory) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
         Path ports = StateDirectory.pathBeside(fixture.seed("bob")).resolve("ports");
