@@ -15,13 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets two servers take turns in dialing while they reach each other and still get no route. Thread-safe; started once, closed by
+ * Lets only one of two servers dial while they reach each other and still get no route. Thread-safe; started once, closed by
  * whoever started it.
  *
  * <p>If both dial within half a round trip, each keeps the connection that the other closes as a duplicate. Both then wait equally
  * long, so on a slow link they repeat that for minutes. Therefore the server with the greater name stops dialing for some seconds.
- * If that does not help, the other one takes its turn, since the first may be of a release that never stops. At all other times
- * both dial, so a firewall may let either one through.
+ * At all other times both dial, so a firewall may let either one through.
  */
 public final class RouteDialer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RouteDialer.class);
@@ -31,10 +30,9 @@ public final class RouteDialer implements AutoCloseable {
     /** A colliding route stands for up to one round trip, so one look at it proves nothing. */
     private static final int LOOKS_AT_LASTING_ROUTE = 3;
 
-    /** The beginnings of the pauses in a cycle, which starts when the other server is first reached without a route. */
-    private static final long PAUSE_OF_GREATER_MILLIS = 2_000;
+    /** The beginning of the pause in a cycle, which starts when the other server is first reached without a route. */
+    private static final long PAUSE_BEGIN_MILLIS = 2_000;
 
-    private static final long PAUSE_OF_LESSER_MILLIS = 9_000;
     private static final long CYCLE_MILLIS = 18_000;
 
     /** Outlasts a collision that is under way and the next handshake, at round trips of 600 ms. */
@@ -169,10 +167,10 @@ public final class RouteDialer implements AutoCloseable {
         }
 
         private boolean isInPause() {
-            long begin = ownName.compareTo(name) > 0 ? PAUSE_OF_GREATER_MILLIS : PAUSE_OF_LESSER_MILLIS;
-            return apartSince.stream()
-                    .map(since -> timing.millisSince(since) % CYCLE_MILLIS - begin)
-                    .anyMatch(paused -> paused >= 0 && paused < PAUSE_MILLIS);
+            return ownName.compareTo(name) > 0
+                    && apartSince.stream()
+                            .map(since -> timing.millisSince(since) % CYCLE_MILLIS - PAUSE_BEGIN_MILLIS)
+                            .anyMatch(paused -> paused >= 0 && paused < PAUSE_MILLIS);
         }
     }
 

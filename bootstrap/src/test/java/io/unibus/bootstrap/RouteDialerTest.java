@@ -45,10 +45,10 @@ final class RouteDialerTest {
     }
 
     @Test
-    void lesserNameTakesItsTurnAfterThatOfTheOther() {
+    void lesserNameDialsAllTheTime() {
         pass(20, "n1");
 
-        assertThat(changes).containsExactly("11 [n1]", "17 [n1, n3]");
+        assertThat(changes).isEmpty();
     }
 
     @Test

@@ -210,7 +210,8 @@ final class ConfigText {
     }
 
     private static List<String> imports(NatsAccount account, ServerConfig config) {
-        Stream<String> streams = account.imports().stream().map(imported -> source("stream", imported.account(), imported.subject()));
+        Stream<String> streams =
+                account.imports().stream().map(imported -> source("stream", imported.account(), imported.subject()));
         Stream<String> services = config.links.stream()
                 .filter(link -> link.from().equals(account.name()))
                 .map(link -> source("service", link.relay(config.links), link.subject()));
