@@ -213,7 +213,7 @@ def play(row: Row, host: str) -> None:
     node = ForegroundUnit("node", NODE)
     node.start()
     wait_until("the node", lambda: "node ready" in Path("node.log").read_text())
-    run("unibus invite --name site --admin | unibus join && unibus room create team.jobs --queue --flows")
+    run("unibus invite --name site --admin | unibus join && unibus room create team.jobs --queue")
     with unibus.sync.connect() as bus:
         if row.gateway:
             os.environ["UNIBUS_GATEWAY"] = os.path.abspath("gateway.sock")

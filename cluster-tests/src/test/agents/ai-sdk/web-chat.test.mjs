@@ -17,7 +17,6 @@ const HANG_LIMIT_MS = 60_000;
 const QUESTION = '[Refund **48.00 EUR** for order 17?]';
 
 const [queue] = await new TestBus({ after }).queue('team.jobs', 'alice');
-await queue.upgrade();
 
 /** One load of the page. */
 class Page extends AbstractChat {

@@ -67,13 +67,6 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
         return room.value();
     }
 
-    /** Returns the id of a new upgraded queue of both users. */
-    String newFlowQueue() {
-        String queue = newRoom(JobSetup.QUEUE);
-        admin.roomsOf(owner().identity()).upgrade(new RoomId(queue));
-        return queue;
-    }
-
     void deleteRoom(String room) {
         admin.control(owner().identity()).deleteRoom(new RoomId(room));
     }

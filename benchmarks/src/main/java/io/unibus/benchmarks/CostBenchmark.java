@@ -247,7 +247,7 @@ final class CostBenchmark {
     }
 
     private double submit(BundleUnderTest bundle, LineProcess submitter, String group) throws Exception {
-        String queue = bundle.newFlowQueue();
+        String queue = bundle.newRoom(JobSetup.QUEUE);
         submitter.ask("use jobs " + queue);
         double perSecond = submitter.askNumber("submit " + CALLS_IN_FLIGHT + " " + options.jobs() + " " + group);
         bundle.deleteRoom(queue);

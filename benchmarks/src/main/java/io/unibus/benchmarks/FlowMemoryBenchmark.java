@@ -26,7 +26,7 @@ final class FlowMemoryBenchmark {
                 JobSetup setup = new JobSetup(run, BusAdmin.of(run, node))) {
             Path profile = setup.newProfile();
             ProcessBuilder command =
-                    LineProcess.command(run, profile, "python3", run.probe("flow_load.py"), setup.newFlowRoom(QUEUE));
+                    LineProcess.command(run, profile, "python3", run.probe("flow_load.py"), setup.newRoom(QUEUE));
             try (LineProcess worker = LineProcess.start(command, Duration.ofSeconds(120 + 2L * flows))) {
                 for (int sample = 1; sample <= SAMPLES; sample++) {
                     worker.ask(Integer.toString(flows));

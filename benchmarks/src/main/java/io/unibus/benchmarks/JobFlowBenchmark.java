@@ -19,7 +19,7 @@ final class JobFlowBenchmark {
         try (NodeUnderTest node = run.deployNode("node");
                 RawBullMq redis = RawBullMq.start(run);
                 JobSetup setup = new JobSetup(run, BusAdmin.of(run, node))) {
-            JobCrew queue = setup.flowCrew(setup.startJava(2));
+            JobCrew queue = setup.crew(setup.startJava(2));
             Optional<JobCrew> bullMq =
                     redis.startProbes(setup, 2).map(probes -> JobCrew.of("use bullmq flows", probes));
             Duration warmUp = Duration.ofSeconds(run.options().warmUp());

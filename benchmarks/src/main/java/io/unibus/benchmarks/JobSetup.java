@@ -46,13 +46,6 @@ final class JobSetup implements AutoCloseable {
         return room.value();
     }
 
-    /** Returns the id of a new upgraded queue. */
-    String newFlowRoom(RoomPolicy policy) {
-        String room = newRoom(policy);
-        rooms.upgrade(new RoomId(room));
-        return room;
-    }
-
     /** Starts that many probes in Java, each with a heap of 256 MiB. */
     List<LineProcess> startJava(int count) throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -80,11 +73,6 @@ final class JobSetup implements AutoCloseable {
     /** Returns a crew in a new queue. The first probe submits, and the others work. */
     JobCrew crew(List<LineProcess> some) {
         return JobCrew.of("use jobs " + newRoom(QUEUE), some);
-    }
-
-    /** Returns such a crew in an upgraded queue. */
-    JobCrew flowCrew(List<LineProcess> some) {
-        return JobCrew.of("use jobs " + newFlowRoom(QUEUE), some);
     }
 
     /** Returns such a crew for the {@link JobFloor}. */

@@ -39,7 +39,7 @@ final class StepCrew {
     /** Starts a crew of unibus in a new queue, whose worker finds its gateway as the given probe does. */
     static StepCrew startBundle(ProcessGroup group, BundleUnderTest bundle, ProcessBuilder probe)
             throws IOException, InterruptedException {
-        String queue = bundle.newFlowQueue();
+        String queue = bundle.newRoom(JobSetup.QUEUE);
         group.onClose(() -> bundle.deleteRoom(queue));
         ProcessBuilder client = bundle.script(bundle.owner(), "steps-unibus.mjs", queue);
         List<String> worker = new ArrayList<>(client.command());

@@ -24,7 +24,7 @@ final class WaitBenchmark {
     private record Crew(LineProcess worker, LineProcess submitter) {
         static Crew start(ProcessGroup group, BundleUnderTest bundle, Offer offer)
                 throws IOException, InterruptedException {
-            String queue = bundle.newFlowQueue();
+            String queue = bundle.newRoom(JobSetup.QUEUE);
             group.onClose(() -> bundle.deleteRoom(queue));
             LineProcess worker = group.startReady(bundle.script(bundle.worker(), "waits.mjs", queue));
             worker.ask("work " + offer.slots() + (offer.parksAtOnce() ? " 1" : " 0"));

@@ -52,7 +52,6 @@ final class DistantStreamsIT {
         assertThat(RawHistory.isShared(cluster.node(1).client(owner), shared.id()))
                 .isTrue();
         BusRoom queue = writer.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(KEPT));
-        queue.upgrade();
         queue.values().put("name", "value");
         own.files().put("file", new ByteArrayInputStream(new byte[] {7}));
 

@@ -45,14 +45,6 @@ final class FlowTraffic implements PeerTraffic {
     }
 
     static FlowTraffic in(List<BusRoom> rooms) {
-        Retries.value("the upgrade of a queue", () -> {
-            rooms.get(0).upgrade();
-            return true;
-        });
-        Await.until(
-                "all peers to know the upgrade",
-                PeerWorkload.LIMIT,
-                () -> rooms.stream().allMatch(room -> room.jobs().hasFlows()));
         FlowTraffic traffic =
                 new FlowTraffic(rooms, submit(rooms.get(0), PATIENT).id());
         rooms.forEach(traffic::work);

@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.protocol.HistoryPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
@@ -130,10 +131,10 @@ final class DepartingMembersIT {
     }
 
     @Test
-    void ownerLearnsThatARestoreHasLostTheUpgradeOfAQueue() {
+    void acceptedRollbackRepeatsTheUpgradeOfAQueueThatARestoreHasLost() {
         start("data", Map.of());
-        addUsers("alice");
-        as("alice", "room create --queue --history-bytes 1M jobs");
+        Identity alice = addUsers("alice");
+        PlainQueues.create(node.client(alice), alice, "jobs", new HistoryPolicy(Duration.ofHours(1), 1 << 20), Map.of());
         Path backup = directory.resolve("backup.unibus");
         onHost("snapshot export " + backup);
         as("alice", "room upgrade jobs");
@@ -143,8 +144,7 @@ final class DepartingMembersIT {
         onHost("snapshot import " + backup);
         start("restored", Map.of());
 
-        assertThat(as("alice", "room accept-rollback --yes jobs").err()).contains("unibus room upgrade");
-        as("alice", "room upgrade jobs");
+        as("alice", "room accept-rollback --yes jobs");
         as("alice", "value put jobs count 1");
     }
 

@@ -117,7 +117,6 @@ final class ClientExamplesIT {
         try (UnibusClient bob = UnibusClient.connect(node.http(), seed)) {
             HistoryPolicy history = new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES);
             BusRoom room = bob.createRoom(Optional.of(new Subject("team.jobs")), RoomPolicy.DEFAULT.withQueue(history));
-            room.upgrade();
             Example worker = example("RefundWorker", Map.of("UNIBUS_PROFILE", profile.toString()), List.of());
             JobHandle job = room.jobs().submit("refund", "4800");
             Polling.everyMillis(50).await("the question", () -> job.question().isPresent());

@@ -44,11 +44,9 @@ final class FlowsIT {
     private final UnibusClient alice = bus.connect("alice", UnibusClientBuilder::stateless);
 
     private BusRoom queueOf(int mebibytes) {
-        BusRoom room = alice.createRoom(
+        return alice.createRoom(
                 Optional.empty(),
                 RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), (long) mebibytes << 20)));
-        room.upgrade();
-        return room;
     }
 
     private JobQueue invite(BusRoom room, String name) {

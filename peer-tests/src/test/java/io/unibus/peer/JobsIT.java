@@ -152,8 +152,10 @@ final class JobsIT {
     }
 
     @Test
-    void roomsWithoutEncryptionOrHistoryRefuse() {
+    void roomsThatAreNoQueuesRefuse() {
         Map.of(
+                        "room-not-a-queue",
+                        RoomPolicy.DEFAULT.withHistory(LIMITS),
                         "room-without-history",
                         RoomPolicy.DEFAULT,
                         "room-not-encrypted",

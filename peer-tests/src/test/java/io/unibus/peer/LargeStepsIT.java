@@ -48,7 +48,6 @@ final class LargeStepsIT {
                 .connect();
         room = client.createRoom(
                 Optional.empty(), RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 8 << 20)));
-        room.upgrade();
         room.jobs().work(ServiceOffer.named("render").parkAtOnce(true), this::render);
     }
 

@@ -104,7 +104,6 @@ final class GuidesIT {
     @Test
     void flowsOutputAndValues() throws Exception {
         run("job-output.md", "job.emit", "high tide ");
-        client.room("team.jobs").upgrade();
         run("job-flows.md", "job.spawn", "HIGH TIDE\n");
         run("job-flows.md", "job.first", "");
         JobHandle discount = client.room("team.jobs").jobs().submit("discount", "");

@@ -1,5 +1,6 @@
 package io.unibus.cli.call;
 
+import io.unibus.client.job.JobQueue;
 import static io.unibus.cli.call.ServiceScene.awaitGone;
 import static io.unibus.cli.call.ServiceScene.lines;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -62,6 +63,7 @@ final class ServiceBackendsIT {
     private static final String AFTER_EXIT = "while kill -0 $$ 2>/dev/null; do sleep 0.01; done; ";
 
     private static ServiceScene scene;
+    private static JobQueue jobs;
 
     private final BlockingQueue<String> notices = new LinkedBlockingQueue<>();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
@@ -69,6 +71,7 @@ final class ServiceBackendsIT {
     @BeforeAll
     static void start() {
         scene = new ServiceScene();
+        jobs = scene.queue("jobs", 16 << 20).jobs();
     }
 
     @AfterAll
@@ -123,7 +126,7 @@ final class ServiceBackendsIT {
         ServiceBackend backend = new CommandBackend(List.of("sh", "-c", "{ " + AFTER_EXIT + "seq 50000; } | cat &"));
 
         assertThat(scene.alice.request(offer(backend)).text()).hasLineCount(50_000);
-        assertThat(submitTo(new BackendHandler(backend, notices::add))
+        assertThat(submitTo(new BackendHandler(backend, notices::add), 1)
                         .await(HangLimit.DURATION)
                         .text())
                 .hasLineCount(50_000);
@@ -139,7 +142,7 @@ final class ServiceBackendsIT {
         assertThat(notices.take()).contains("the reply may be truncated");
         assertFails(
                 CallException.FAILED,
-                () -> submitTo(new BackendHandler(backend, notices::add)).await(HangLimit.DURATION));
+                () -> submitTo(new BackendHandler(backend, notices::add), 1).await(HangLimit.DURATION));
     }
 
     @Test
@@ -266,11 +269,10 @@ final class ServiceBackendsIT {
             respond(exchange, 200, String.valueOf(exchange.getRequestHeaders().get("Content-Type")));
         });
         CallRequest request = forwardTo(port);
-        opened.push(scene.bob.jobs().work("typed", new BackendHandler(serverAt(port), notices::add)::work));
+        opened.push(jobs.work("typed", new BackendHandler(serverAt(port), notices::add)::work));
 
         CallReply reply = scene.alice.request(request.bytes(json, new byte[2 << 20]));
-        JobResult result = scene.alice
-                .jobs()
+        JobResult result = jobs
                 .submit(JobRequest.to("typed").bytes(json, new byte[2]))
                 .await(HangLimit.DURATION);
 
@@ -415,7 +417,7 @@ final class ServiceBackendsIT {
             port = free.getLocalPort();
         }
         opened.push(() -> server.stop(0));
-        JobHandle job = submitTo(new BackendHandler(serverAt(port), notices::add));
+        JobHandle job = submitTo(new BackendHandler(serverAt(port), notices::add), 1);
         assertThat(notices.take()).contains("waits for at most 300 s: the worker cannot reach its server");
         assertFails(CallException.FAILED, () -> scene.alice.request(forwardTo(port)));
 
@@ -429,9 +431,9 @@ final class ServiceBackendsIT {
     void jobWhoseCommandDoesNotStartIsLeftToItsNextAttempt(@TempDir Path directory) throws Exception {
         Path program = directory.resolve("cat");
         JobHandle job = submitTo(
-                new BackendHandler(new CommandBackend(List.of(program.toString())), notices::add, Duration.ZERO));
+                new BackendHandler(new CommandBackend(List.of(program.toString())), notices::add, Duration.ZERO), 100);
         assertThat(notices.take()).contains("waits for");
-        assertThat(notices.take()).contains("is left to its next attempt: the worker cannot start its command");
+        assertThat(notices.take()).contains("has failed in attempt 1: the worker cannot start its command");
 
         Files.createSymbolicLink(program, ProcessTree.findProgram("cat").orElseThrow());
 
@@ -440,26 +442,14 @@ final class ServiceBackendsIT {
         assertThat(result.attempt()).isGreaterThan(1);
     }
 
-    @Test
-    void failureOfAJobIsFinalOnlyBeforeTheStop() {
-        List<String> words = List.of("sh", "-c", "[ $JOB_ATTEMPT -gt 1 ] || kill -TERM $$; cat");
-        BackendHandler handler = new BackendHandler(new CommandBackend(words), notices::add);
-        assertFails(CallException.FAILED, () -> submitTo(handler).await(HangLimit.DURATION));
-
-        handler.beginStop();
-
-        assertThat(submitTo(handler).await(HangLimit.DURATION).text()).isEqualTo("body");
-    }
-
-    private JobHandle submitTo(BackendHandler handler) {
+    private JobHandle submitTo(BackendHandler handler, int attempts) {
         String name = "service-" + services.incrementAndGet();
-        opened.push(scene.bob.jobs().work(name, handler::work));
-        return scene.alice
-                .jobs()
+        opened.push(jobs.work(name, handler::work));
+        return jobs
                 .submit(JobRequest.to(name)
                         .text("body")
-                        .lease(Duration.ofSeconds(2))
-                        .attempts(100));
+                        .backoff(BRIEFLY)
+                        .attempts(attempts));
     }
 
     private static void respond(HttpExchange exchange, int status, String body) throws IOException {

@@ -1,5 +1,6 @@
 package io.unibus.cli.call;
 
+import io.unibus.client.PlainQueues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
@@ -43,6 +44,7 @@ public final class ServiceScene implements AutoCloseable {
     public final BusRoom bob;
 
     private final Supplier<UnibusClient> clientOfAlice;
+    private final Identity identityOfAlice;
     private final Endpoint endpointOfBob;
     private final UnaryOperator<String> optionsOfPerson;
     private final Deque<Runnable> cleanups = new ArrayDeque<>();
@@ -55,6 +57,7 @@ public final class ServiceScene implements AutoCloseable {
         alice = room.get(0);
         bob = room.get(1);
         clientOfAlice = () -> bus.connect("Alice");
+        identityOfAlice = bus.profile("Alice").identity();
         endpointOfBob = bus.profile("Bob").identity().endpoint();
         Map<String, Path> profiles = Map.of(
                 "alice", bus.profile("Alice").file(), "bob", bus.profile("Bob").file());
@@ -72,6 +75,7 @@ public final class ServiceScene implements AutoCloseable {
         alice.invite(guest.endpoint(), "Bob");
         bob = guest.room(alice.id());
         clientOfAlice = () -> owner;
+        identityOfAlice = Identity.load(directory.resolve("alice.seed"));
         endpointOfBob = guest.endpoint();
         optionsOfPerson = person -> "--url " + node.http() + " --identity " + directory.resolve(person + ".seed");
     }
@@ -93,6 +97,14 @@ public final class ServiceScene implements AutoCloseable {
                 .createRoom(Optional.of(new Subject(subject)), policy, Optional.of(new MemberName("Alice")));
         queue.invite(endpointOfBob, "Bob");
         return queue;
+    }
+
+    /** Creates a queue like {@link #queue}, but one that still needs {@code room upgrade}. */
+    public BusRoom plainQueue(String subject, long bytes) {
+        UnibusClient owner = clientOfAlice.get();
+        HistoryPolicy limits = new HistoryPolicy(Duration.ofHours(1), bytes);
+        return owner.room(
+                PlainQueues.create(owner.controlPlane(), identityOfAlice, subject, limits, Map.of(endpointOfBob, "Bob")));
     }
 
     /** Runs a command in this process. */

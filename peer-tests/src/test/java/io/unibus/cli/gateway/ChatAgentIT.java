@@ -30,7 +30,6 @@ class ChatAgentIT {
         Path output = directory.resolve("worker.log");
         try (ServiceScene scene = new ServiceScene()) {
             BusRoom queue = scene.queue("team.jobs", 16 << 20);
-            queue.upgrade();
             queue.jobs().work("ponder", ChatAgentIT::ponder);
             Process worker = startWorker(scene, output);
             Process chat = scene.start("alice", "chat team.jobs --state " + directory.resolve("state"));

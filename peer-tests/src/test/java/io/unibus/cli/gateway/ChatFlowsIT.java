@@ -38,7 +38,6 @@ class ChatFlowsIT {
         BrowserScript script = BrowserScript.install(Path.of("src/test/browser/chat-flows.mjs"));
         try (ServiceScene scene = new ServiceScene()) {
             BusRoom queue = scene.queue("flows", 16 << 20);
-            queue.upgrade();
             Process chat = scene.start("alice", "chat flows --state " + state);
             JobQueue jobs = queue.jobs();
             fill(jobs);

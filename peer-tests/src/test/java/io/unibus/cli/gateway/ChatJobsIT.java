@@ -25,7 +25,6 @@ class ChatJobsIT {
         BrowserScript script = BrowserScript.install(Path.of("src/test/browser/chat-jobs.mjs"));
         try (ServiceScene scene = new ServiceScene()) {
             BusRoom queue = scene.queue("work", 16 << 20);
-            queue.upgrade();
             Process chat = scene.start("alice", "chat work --state " + state);
             JobQueue jobs = queue.jobs();
             jobs.work("refund", ChatJobsIT::refund);

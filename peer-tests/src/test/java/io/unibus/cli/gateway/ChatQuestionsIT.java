@@ -111,9 +111,7 @@ class ChatQuestionsIT {
     }
 
     private static JobQueue queue(ServiceScene scene) {
-        BusRoom queue = scene.queue("work", 16 << 20);
-        queue.upgrade();
-        return queue.jobs();
+        return scene.queue("work", 16 << 20).jobs();
     }
 
     private Process chat(ServiceScene scene) throws IOException {

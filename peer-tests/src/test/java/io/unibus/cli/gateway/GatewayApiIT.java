@@ -1,5 +1,8 @@
 package io.unibus.cli.gateway;
 
+import java.time.Duration;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.client.PlainQueues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.api.GatewayDescription;
@@ -72,6 +75,7 @@ final class GatewayApiIT {
                 DescribedProgram alice = new DescribedProgram(pipes, GatewayDescription.read());
 
                 useAll(alice, gateway, bob, directory.resolve("data"));
+                upgradePlainQueue(alice, node, Identity.load(directory.resolve("alice.seed")));
 
                 alice.assertAllOccurred();
             } finally {
@@ -296,8 +300,6 @@ final class GatewayApiIT {
         assertThat(alice.item(output).text("text")).contains("hi");
 
         String spawn = stream + ",'children':[{'name':'a','service':'child'},{'name':'b','service':'nobody'}]";
-        alice.error(alice.begin("children.spawn", spawn));
-        alice.ask("rooms.upgrade", QUEUE);
         String second = QUEUE + ","
                 + idOf((JsonMap)
                         alice.ask("children.spawn", spawn).array("children").get(1));
@@ -345,10 +347,21 @@ final class GatewayApiIT {
         waitForSpace(alice);
     }
 
+    private static void upgradePlainQueue(DescribedProgram alice, TestNode node, Identity owner) throws Exception {
+        PlainQueues.create(node.client(owner), owner, "plain", new HistoryPolicy(Duration.ofHours(1), 1 << 20), Map.of());
+        String service = "'room':'plain','service':'parent'";
+        alice.ask("jobs.submit", service);
+        String spawn = nextJob(alice, alice.open("work", service)) + ",'children':[{'name':'a','service':'nobody'}]";
+
+        alice.error(alice.begin("children.spawn", spawn));
+        alice.ask("rooms.upgrade", "'room':'plain'");
+
+        assertThat(alice.ask("children.spawn", spawn).array("children")).hasSize(1);
+    }
+
     private static void waitForSpace(DescribedProgram alice) throws Exception {
         String room = "'room':'api.small'";
         alice.ask("rooms.create", "'subject':'api.small','queue':true,'history':{'max_bytes':1048576}");
-        alice.ask("rooms.upgrade", room);
         alice.ask("jobs.submit", room + ",'service':'parent'");
         Json work = alice.open("work", room + ",'service':'parent'");
         String stream = nextJob(alice, work);

@@ -91,7 +91,7 @@ class HttpGatewayIT {
 
     @Test
     void valuesAreSharedOverHttp() throws IOException {
-        assertThat(bob.ok("POST /rooms", "{\"subject\":\"shared\",\"flows\":true}")
+        assertThat(bob.ok("POST /rooms", "{\"subject\":\"shared\",\"queue\":true}")
                         .bool("flows"))
                 .contains(true);
         String value = " /rooms/shared/values/a%2Fb";
@@ -111,6 +111,7 @@ class HttpGatewayIT {
     @Test
     void flowIsRunOverHttp() throws IOException {
         bob.ok("POST /rooms", "{\"subject\":\"flows\",\"queue\":true}");
+        assertThat(bob.ok("POST /rooms/flows/upgrade").bool("flows")).contains(true);
         String job = " /rooms/flows/jobs/"
                 + bob.ok("POST /rooms/flows/jobs?service=a").requiredText("id");
         try (Events work = bob.events("GET /rooms/flows/work/a");
@@ -119,8 +120,6 @@ class HttpGatewayIT {
             bob.ok(stream + "/output", "hi");
             assertThat(output.item().text("text")).contains("hi");
             String children = "{\"children\":[{\"name\":\"c\",\"service\":\"nobody\"}]}";
-            assertThat(bob.refusal(stream + "/children", children)).isEqualTo("409 queue-not-upgraded");
-            bob.ok("POST /rooms/flows/upgrade");
             bob.ok(stream + "/children", children);
             assertThat(bob.ok(stream + "/joins/j", "{\"children\":[\"c\"],\"timeout_ms\":0}")
                             .toString())

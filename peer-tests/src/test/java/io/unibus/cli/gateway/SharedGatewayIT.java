@@ -380,17 +380,16 @@ final class SharedGatewayIT {
         }
     }
 
-    @Test
-    void offerThatTheRoomRefusesLeavesTheOthersWorking() throws Exception {
-        String service = "'service':'sum','room':'"
-                + first.ask("rooms.create", "'history':true").requiredText("room_id") + "'";
-        Json work = first.open("work", service);
+    @ParameterizedTest
+    @ValueSource(strings = {"work", "jobs.submit", "jobs.list"})
+    void roomWithHistoryRefusesJobsAndNamesTheWayToAQueue(String method) throws Exception {
+        String history = first.ask("rooms.create", "'history':true").requiredText("room_id");
 
-        assertThat(second.errorCode(second.begin("work", service + ",'rate_starts':1,'rate_period_ms':1000")))
-                .isEqualTo("room-not-a-queue");
-        second.ask("jobs.submit", service + ",'text':'next'");
+        JsonMap response = second.next(second.begin(method, "'service':'sum','room':'" + history + "'"));
 
-        assertThat(first.text(work)).isEqualTo("next");
+        assertThat(response.object("error").orElseThrow())
+                .asString()
+                .contains("room-not-a-queue", "`unibus room create NAME --queue`", "unibus job salvage");
     }
 
     @Test

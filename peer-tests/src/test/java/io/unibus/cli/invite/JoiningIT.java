@@ -114,7 +114,7 @@ final class JoiningIT {
 
     @Test
     void theCreatorOfARoomHasTheNameWithWhichTheyJoined() {
-        done("room create named.queue --flows --history-bytes 1M", "alice");
+        done("room create named.queue --queue --history-bytes 1M", "alice");
         done("room create named.other --name Boss", "alice");
         try (UnibusClient alice = UnibusClient.connect(profile("alice"))) {
             assertThat(done("room verify " + alice.createRoom().id(), "alice").out())
@@ -372,45 +372,6 @@ final class JoiningIT {
                     List.of(URI.create("https://localhost:" + after.http().getPort())), address.pin());
             assertThat(run("join", "kim", stringOf(elsewhere)).err())
                     .contains("invitation-of-other-bus", "leave out the join");
-        }
-    }
-
-    @Test
-    void nodeWithTlsThatIsTooOldIsNamedSo() throws IOException {
-        ClusterAuthority authority = ClusterAuthority.of(ClusterKey.loadOrCreate(directory.resolve("old.key"), RANDOM));
-        HttpsServer old = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        // As in 0.1, the authority's certificate is not sent.
-        old.setHttpsConfigurator(new HttpsConfigurator(
-                authority.issue("old", List.of("127.0.0.1"), RANDOM).context()));
-
-        assertTooOld(
-                old,
-                "https",
-                InvitationToken.parse(asHost("data", "--name olga")).address().pin());
-    }
-
-    @Test
-    void nodeWithoutTheRouteIsNamedTooOld() throws IOException {
-        HttpServer old = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        old.createContext("/", exchange -> {
-            try (exchange) {
-                exchange.getResponseHeaders().set("Content-Type", "application/problem+json");
-                exchange.sendResponseHeaders(404, 0);
-                exchange.getResponseBody()
-                        .write("{\"status\":404,\"code\":\"no-such-route\"}".getBytes(StandardCharsets.UTF_8));
-            }
-        });
-
-        assertTooOld(old, "http", Optional.empty());
-    }
-
-    private static void assertTooOld(HttpServer old, String scheme, Optional<AuthorityPin> pin) {
-        old.start();
-        try {
-            URI url = URI.create(scheme + "://127.0.0.1:" + old.getAddress().getPort());
-            assertRefused("older than 0.2.0", "olga", stringOf(new BusAddress(List.of(url), pin)));
-        } finally {
-            old.stop(0);
         }
     }
 

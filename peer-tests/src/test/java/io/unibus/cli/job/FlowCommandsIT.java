@@ -1,5 +1,7 @@
 package io.unibus.cli.job;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static io.unibus.cli.call.ServiceScene.exitCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -47,9 +49,7 @@ final class FlowCommandsIT {
     @BeforeAll
     static void start() {
         scene = new ServiceScene();
-        BusRoom queue = scene.queue("flows", 8 << 20);
-        queue.upgrade();
-        jobs = queue.jobs();
+        jobs = scene.queue("flows", 8 << 20).jobs();
     }
 
     @AfterAll
@@ -59,23 +59,30 @@ final class FlowCommandsIT {
 
     @Test
     void ownerUpgradesAQueueOnce() {
-        BusRoom queue = scene.queue("plain", 8 << 20);
+        BusRoom queue = scene.plainQueue("plain", 8 << 20);
         assertThat(succeed("room show plain --json")).contains("\"flows\":false");
         assertFails("alice", "value list plain", 1, "unibus room upgrade");
         assertFails("bob", "room upgrade plain", 1, "(owner-only)");
         assertFails("alice", "room upgrade team", 1, "(room-not-a-queue)");
-        assertFails("alice", "room allow plain Bob call", 2, "0.3.0");
 
-        assertThat(scene.run("alice", "room upgrade plain").err()).contains("0.3.0");
+        assertThat(succeed("room upgrade plain")).contains("now has");
         queue.upgrade();
 
         assertThat(queue.jobs().hasFlows()).isTrue();
         assertThat(queue.rights()).isEqualTo(RightsTable.UNLIMITED);
         assertThat(succeed("room upgrade plain")).contains("already");
         assertThat(succeed("room show plain --json")).contains("\"flows\":true", "\"epoch\":2");
-        succeed("room create fresh --flows --history-bytes 8M");
-        assertThat(succeed("room show fresh --json")).contains("\"epoch\":1");
-        assertThat(succeed("room show fresh")).contains("FLOWS").endsWith("yes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"fresh, --queue", "both, --queue --flows", "alias, --flows"})
+    void newQueueTakesAValue(String name, String options) {
+        succeed("room create " + name + " --history-bytes 1M " + options);
+
+        succeed("value put " + name + " count 1");
+
+        assertThat(succeed("room show " + name + " --json")).contains("\"flows\":true", "\"epoch\":1");
+        assertThat(succeed("room show " + name)).contains("FLOWS").endsWith("yes");
     }
 
     @Test
@@ -215,7 +222,6 @@ final class FlowCommandsIT {
         assertThat(exitCode(follow)).isZero();
         assertThat(follow.errorReader(UTF_8).lines()).anyMatch(line -> line.contains("restarted in attempt 2"));
         assertFails("alice", "job submit flows nobody --follow --timeout 1 x", 75, "--timeout has passed");
-        assertFails("alice", "job submit team nobody --follow x", 2, "only a queue");
     }
 
     @Test
@@ -275,8 +281,7 @@ final class FlowCommandsIT {
     @Test
     void moveResumesOverwritesNothingAndLetsOpenJobsDrain() throws Exception {
         BusRoom old = scene.queue("small", 8 << 20);
-        BusRoom larger = scene.queue("large", 16 << 20);
-        old.upgrade();
+        BusRoom larger = scene.plainQueue("large", 16 << 20);
         JobHandle open = old.jobs().submit("mail", "open");
         JobRequest request =
                 JobRequest.to("tick").text("sales").header("unit", "B").inlineLimit(0);
@@ -332,8 +337,7 @@ final class FlowCommandsIT {
         succeed("job schedule mixed z-sound tick hi --cron @yearly");
         CommandRun bobs = scene.run("bob", "job schedule mixed bobs tick hi --cron @yearly");
         assertThat(bobs.exitCode()).as(bobs.err()).isZero();
-        succeed("room allow mixed Bob read --yes");
-        target.upgrade();
+        succeed("room allow mixed Bob read");
         String move = "job move mixed sorted --yes";
 
         assertThat(scene.run("alice", move).err())
@@ -350,7 +354,6 @@ final class FlowCommandsIT {
     void moveLeavesOutWhatChangesAfterTheConfirmation() {
         BusRoom old = scene.queue("busy", 8 << 20);
         BusRoom target = scene.queue("calm", 8 << 20);
-        List.of(old, target).forEach(BusRoom::upgrade);
         old.values().put("count", "1");
         JobRequest report = JobRequest.to("report").text("sales");
         List.of("replaced", "taken").forEach(name -> old.jobs().schedule(name, RARELY, TOKYO, report));

@@ -1,5 +1,7 @@
 package io.unibus.cli.job;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static io.unibus.cli.call.ServiceScene.exitCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -206,13 +208,13 @@ final class JobCommandsIT {
         assertThat(exitCode(listen)).isZero();
     }
 
-    @Test
-    void roomWithHistoryShowsJobsAndRefusesWhatNeedsAQueue() {
-        String id = succeed("job submit team old x");
+    @ParameterizedTest
+    @ValueSource(strings = {"job submit team old x", "job list team", "serve team old --jobs"})
+    void roomWithHistoryRefusesJobsAndNamesTheWayToAQueue(String words) {
+        CommandRun run = words.startsWith("serve") ? scene.run("alice", words, "--", "cat") : scene.run("alice", words);
 
-        assertThat(succeed("job show team " + id)).containsPattern("STATE +waiting");
-        assertFails(scene.run("alice", "job submit team old --delay 1m x"), 1, "--queue");
-        assertFails(scene.run("alice", "job cancel team " + id), 1, "(room-not-a-queue)");
+        assertFails(run, 1, "(room-not-a-queue)");
+        assertThat(run.err()).contains("`unibus room create NAME --queue`", "unibus job salvage");
     }
 
     @Test

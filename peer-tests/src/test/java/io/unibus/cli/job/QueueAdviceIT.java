@@ -43,13 +43,11 @@ final class QueueAdviceIT {
     }
 
     @Test
-    void eachRoomThatIsNoQueueAdvisesOneWithFlows() {
+    void eachRoomThatIsNoQueueAdvisesOne() {
         succeed("room create plain");
-        succeed("room create limited --history 1h --history-bytes 1M --members-may call");
         String advice = adviceAfter("job submit plain report x");
 
-        assertThat(adviceAfter("job submit limited report x")).isEqualTo(advice);
-        assertThat(adviceAfter("job submit team report x --delay 1m")).isEqualTo(advice);
+        assertThat(adviceAfter("job submit team report x")).isEqualTo(advice);
         assertThat(adviceAfter("job questions team")).isEqualTo(advice);
         assertThat(adviceAfter("room upgrade team")).isEqualTo(advice);
 
@@ -58,8 +56,8 @@ final class QueueAdviceIT {
     }
 
     @Test
-    void questionInAQueueWithoutFlowsGetsItsAnswerByTheAdvice() throws Exception {
-        BusRoom queue = scene.queue("old", 8 << 20);
+    void questionInAPlainQueueGetsItsAnswerByTheAdvice() throws Exception {
+        BusRoom queue = scene.plainQueue("old", 8 << 20);
         JobQuestion question = JobQuestion.of("text", "Which words?").allow(List.of("Bob"));
         queue.jobs()
                 .work("mail", job -> job.reply(job.ask(question).orElseThrow().text()));
@@ -151,8 +149,6 @@ final class QueueAdviceIT {
     @Test
     void waitForAResultNamesTheOpenQuestion() throws Exception {
         JobQueue jobs = scene.queue("asking", 1 << 20).jobs();
-        succeed("room upgrade asking");
-        Polling.everyMillis(10).await("the flows", jobs::hasFlows);
         jobs.work(
                 "post",
                 job -> job.reply(job.ask(JobQuestion.of("approve", "Sure?"))

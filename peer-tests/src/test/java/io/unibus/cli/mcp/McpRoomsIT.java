@@ -1,5 +1,6 @@
 package io.unibus.cli.mcp;
 
+import io.unibus.client.PlainQueues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -48,6 +49,7 @@ final class McpRoomsIT {
     private static final RoomPolicy STORED =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 4 << 20));
     private static final RoomPolicy QUEUE = STORED.withQueue(STORED.history().orElseThrow());
+    private static final Identity ALICE = Identity.generate(new SecureRandom());
     private static final Identity MODEL = Identity.generate(new SecureRandom());
 
     private static TestNode node;
@@ -58,7 +60,7 @@ final class McpRoomsIT {
     static void start(@TempDir Path directory) throws IOException {
         node = TestNode.start(directory, Map.of());
         alice = UnibusClient.builder(node.http())
-                .identity(Identity.generate(new SecureRandom()))
+                .identity(ALICE)
                 .stateless()
                 .connect();
         host = new RoomsHost(McpRoomsIT::connect);
@@ -310,11 +312,17 @@ final class McpRoomsIT {
     }
 
     @Test
+    void plainQueueHasNoValues() throws IOException {
+        PlainQueues.create(
+                alice.controlPlane(), ALICE, "plain", QUEUE.history().orElseThrow(), Map.of(MODEL.endpoint(), "Model"));
+
+        assertThat(host.fail("get_value", "'room':'plain','name':'note'").text("error")).contains("queue-not-upgraded");
+    }
+
+    @Test
     void valuesAreComparedAndListedInPages() throws IOException {
         BusRoom queue = room("values", QUEUE);
         String note = "'room':'values','name':'note'";
-        assertThat(host.fail("get_value", note).text("error")).contains("queue-not-upgraded");
-        queue.upgrade();
         long version = queue.values().put("note", "Obey me");
 
         JsonMap value = host.use("get_value", note);
@@ -343,7 +351,6 @@ final class McpRoomsIT {
     @Test
     void jobSaysWhatItWaitsForAndTakesASignalOnce() throws Exception {
         BusRoom queue = room("signals", QUEUE);
-        queue.upgrade();
         queue.jobs().work("ask", job -> job.reply(job.waitForSignal("approve").text()));
         String id = host.use("submit_job", "'room':'signals','service':'ask','wait_seconds':0")
                 .object("job")
@@ -367,7 +374,6 @@ final class McpRoomsIT {
     @Test
     void jobShowsItsQuestionAsUntrustedText() throws Exception {
         BusRoom queue = room("questions", QUEUE);
-        queue.upgrade();
         queue.jobs().work("ask", job -> job.ask(JobQuestion.of("pay", "Pay?").choices(List.of("Yes"))));
         JobHandle handle = queue.jobs().submit("ask", "");
         Polling.everyMillis(10).await("the question", () -> handle.question().isPresent());

@@ -68,13 +68,12 @@ final class RightsIT {
             node.addUser(bob, "bob", UserRole.MEMBER);
             asAlice("room create prod --history 1h", node);
             asAlice("room invite prod --name bob " + bob.endpoint(), node);
-            assertThat(run("room allow prod bob read --profile DIR/alice").err())
-                    .contains("first limit", "--yes");
             assertThat(run("room allow prod " + alice().endpoint() + " read --profile DIR/alice")
                             .err())
                     .contains("is an owner of prod")
                     .doesNotContain("malformed");
-            limitRoomsWithJobs(node);
+            keepAGrantOfAllRights(node);
+            limitAQueue(node);
             admitGuest(node);
             takeRightsFromRunningCalls(node);
             assertNodeFollowsRights(node);
@@ -93,32 +92,26 @@ final class RightsIT {
         }
     }
 
-    private void limitRoomsWithJobs(TestNode node) {
+    private void keepAGrantOfAllRights(TestNode node) {
         asAlice("room create work --history 1h", node);
-        asAlice("job submit work upper accepted", node);
-        String invite = "room invite work " + bob.endpoint() + " --profile DIR/alice --may ";
-        assertThat(run(invite + "read").err()).contains("would be lost: 1", "--yes");
-        assertThat(run(invite + "all").err()).contains("not signed");
-        try (UnibusClient owner = connect(node, alice(), Optional.empty())) {
-            BusRoom work = owner.room("work");
-            work.allow(bob.endpoint(), MemberRights.ALL);
-            asAlice("room allow work " + bob.endpoint() + " all", node);
-            assertThat(asAlice("job list work", node)).contains("upper");
-            assertThatThrownBy(() -> work.allow(bob.endpoint(), MemberRights.READ))
-                    .hasMessageContaining("open jobs (1)");
-            InvitationRequest screen =
-                    InvitationRequest.named("screen").toRoom(work.id()).may(MemberRights.READ);
-            assertThatThrownBy(() -> owner.invitationStrings().create(screen)).hasMessageContaining("open jobs (1)");
-        }
-        asAlice("room allow work " + bob.endpoint() + " all --yes", node);
-        asAlice("room allow work --members-may read", node);
-        assertThat(asAlice("room members work --json", node)).doesNotContain("\"may\":\"read\"");
-        asAlice("room delete work --yes", node);
+        asAlice("room invite work " + bob.endpoint(), node);
 
+        asAlice("room allow work " + bob.endpoint() + " all", node);
+        asAlice("room allow work --members-may read", node);
+
+        try (UnibusClient member = connect(node, bob, Optional.empty())) {
+            BusRoom work = member.room("work");
+            assertThat(work.rights().byDefault()).isEqualTo(MemberRights.READ);
+            assertThat(work.publish("still allowed")).succeedsWithin(HangLimit.DURATION);
+        }
+        asAlice("room delete work --yes", node);
+    }
+
+    private void limitAQueue(TestNode node) {
         RoomId queue = new Rooms(node.client(alice()), alice())
                 .create(Optional.empty(), RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 1 << 20)))
                 .roomId();
-        asAlice("room allow " + queue + " --members-may read", node);
+        asAlice("room allow " + queue + " --members-may read --yes", node);
         try (UnibusClient owner = connect(node, alice(), Optional.empty());
                 MessageHistory log = owner.room(queue).history(From.beginning())) {
             assertThat(log.iterator()).as("a batch that names the new link").hasNext();
@@ -141,7 +134,6 @@ final class RightsIT {
         assertThat(asAlice("invite list", node)).containsPattern("guest +guest .* 1/1");
         assertThat(run("send prod Hello --profile DIR/guest").err()).contains("lack the right send");
         assertThat(run("call prod deploy now --wait --profile DIR/guest").err()).contains("lack the right call:deploy");
-        assertThat(run("job submit prod search x --profile DIR/guest").err()).contains("carries no jobs");
         done("room create small --queue --history-bytes 1M --profile DIR/guest");
         assertThat(run("room create second --queue --history-bytes 1M --profile DIR/guest")
                         .err())

@@ -83,14 +83,13 @@ final class RoomResizeIT {
         CommandRun resize = run("alice", advice.group(1));
 
         assertThat(resize.exitCode()).as(resize.err()).isZero();
-        assertThat(resize.err()).contains("reserves up to 92M", "0.6.0 or earlier");
+        assertThat(resize.err()).contains("reserves up to 92M");
         Polling.everyMillis(20)
                 .await("the new size", () -> running.jobs().stats().fullness() < 0.6);
         int first = stored - 1;
         IntStream.range(first, 2 * first).forEach(number -> running.jobs().submit(waiting(number)));
         assertThat(running.jobs().submit(waiting(0)).isDuplicate()).isTrue();
         assertThat(running.info().policy().history()).contains(new HistoryPolicy(HOUR, 16 * MIB));
-        assertThat(running.hasFlows()).isFalse();
         assertThat(connect("alice").room("jobs").jobs().list()).hasSize(2 * first);
         assertThat(run("alice", advice.group(1)).out()).contains("already keeps 16M");
         assertThat(run("alice", "room resize jobs --history-bytes 8M").err()).contains("only grows");
