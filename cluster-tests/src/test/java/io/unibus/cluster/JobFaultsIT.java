@@ -23,6 +23,7 @@ import io.unibus.protocol.UserRole;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -106,6 +107,8 @@ final class JobFaultsIT {
         kill(submitter);
         replaceBusyWorker(workers, survivor, room);
         submitter = start("submitter", victim, room, Integer.toString(JOBS));
+        Path ready = JobPeer.readyFile(scenario.directory("submitter.lines"), submitter.pid());
+        Await.until("the submitter to open the queue", LIMIT, () -> Files.exists(ready));
         awaitRuns(JOBS * 2 / 5);
         victim.killHost();
         awaitRuns(JOBS * 3 / 5);

@@ -43,12 +43,18 @@ final class JobPeer {
             BusRoom room = client.room(new RoomId(args[2]));
             Path log = Path.of(args[3]);
             if (args.length > 4) {
+                Files.createFile(readyFile(log, ProcessHandle.current().pid()));
                 submit(room.jobs(), Integer.parseInt(args[4]), log);
             } else {
                 room.jobs().work(ServiceOffer.named(SERVICE).concurrency(2), job -> work(job, log));
                 System.in.transferTo(OutputStream.nullOutputStream());
             }
         }
+    }
+
+    /** Returns the file that a submitter creates when it no longer depends on its first node. */
+    static Path readyFile(Path log, long pid) {
+        return log.resolveSibling("ready-" + pid);
     }
 
     private static void work(IncomingJob job, Path log) throws IOException, InterruptedException {
