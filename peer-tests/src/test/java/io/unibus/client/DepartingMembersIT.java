@@ -1,6 +1,5 @@
 package io.unibus.client;
 
-import io.unibus.protocol.HistoryPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
@@ -11,6 +10,7 @@ import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.storage.NodeStore;
 import io.unibus.protocol.Epoch;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainDigests;
 import io.unibus.protocol.chain.RoomLink;
@@ -134,7 +134,8 @@ final class DepartingMembersIT {
     void acceptedRollbackRepeatsTheUpgradeOfAQueueThatARestoreHasLost() {
         start("data", Map.of());
         Identity alice = addUsers("alice");
-        PlainQueues.create(node.client(alice), alice, "jobs", new HistoryPolicy(Duration.ofHours(1), 1 << 20), Map.of());
+        PlainQueues.create(
+                node.client(alice), alice, "jobs", new HistoryPolicy(Duration.ofHours(1), 1 << 20), Map.of());
         Path backup = directory.resolve("backup.unibus");
         onHost("snapshot export " + backup);
         as("alice", "room upgrade jobs");

@@ -1,6 +1,5 @@
 package io.unibus.cli.call;
 
-import io.unibus.client.job.JobQueue;
 import static io.unibus.cli.call.ServiceScene.awaitGone;
 import static io.unibus.cli.call.ServiceScene.lines;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -16,6 +15,7 @@ import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.gateway.forward.HttpTarget;
@@ -272,9 +272,8 @@ final class ServiceBackendsIT {
         opened.push(jobs.work("typed", new BackendHandler(serverAt(port), notices::add)::work));
 
         CallReply reply = scene.alice.request(request.bytes(json, new byte[2 << 20]));
-        JobResult result = jobs
-                .submit(JobRequest.to("typed").bytes(json, new byte[2]))
-                .await(HangLimit.DURATION);
+        JobResult result =
+                jobs.submit(JobRequest.to("typed").bytes(json, new byte[2])).await(HangLimit.DURATION);
 
         assertThat(List.of(reply.text(), result.text())).containsOnly("[application/json]");
         assertThat(List.of(reply.type(), result.type())).containsOnly(new MessageType("text/csv;charset=utf-8"));
@@ -445,11 +444,7 @@ final class ServiceBackendsIT {
     private JobHandle submitTo(BackendHandler handler, int attempts) {
         String name = "service-" + services.incrementAndGet();
         opened.push(jobs.work(name, handler::work));
-        return jobs
-                .submit(JobRequest.to(name)
-                        .text("body")
-                        .backoff(BRIEFLY)
-                        .attempts(attempts));
+        return jobs.submit(JobRequest.to(name).text("body").backoff(BRIEFLY).attempts(attempts));
     }
 
     private static void respond(HttpExchange exchange, int status, String body) throws IOException {

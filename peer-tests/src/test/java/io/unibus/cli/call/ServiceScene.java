@@ -1,11 +1,11 @@
 package io.unibus.cli.call;
 
-import io.unibus.client.PlainQueues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.ChildJava;
 import io.unibus.client.Identity;
+import io.unibus.client.PlainQueues;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
@@ -103,8 +103,8 @@ public final class ServiceScene implements AutoCloseable {
     public BusRoom plainQueue(String subject, long bytes) {
         UnibusClient owner = clientOfAlice.get();
         HistoryPolicy limits = new HistoryPolicy(Duration.ofHours(1), bytes);
-        return owner.room(
-                PlainQueues.create(owner.controlPlane(), identityOfAlice, subject, limits, Map.of(endpointOfBob, "Bob")));
+        return owner.room(PlainQueues.create(
+                owner.controlPlane(), identityOfAlice, subject, limits, Map.of(endpointOfBob, "Bob")));
     }
 
     /** Runs a command in this process. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.BrowserScript;
-import io.unibus.client.BusRoom;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobAnswer;
 import io.unibus.client.job.JobFailureException;

@@ -1,8 +1,5 @@
 package io.unibus.cli.gateway;
 
-import java.time.Duration;
-import io.unibus.protocol.HistoryPolicy;
-import io.unibus.client.PlainQueues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.api.GatewayDescription;
@@ -10,6 +7,7 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
 import io.unibus.client.MessageLoss;
+import io.unibus.client.PlainQueues;
 import io.unibus.client.RefusedFrame;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
@@ -24,6 +22,7 @@ import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
@@ -36,6 +35,7 @@ import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -348,7 +348,8 @@ final class GatewayApiIT {
     }
 
     private static void upgradePlainQueue(DescribedProgram alice, TestNode node, Identity owner) throws Exception {
-        PlainQueues.create(node.client(owner), owner, "plain", new HistoryPolicy(Duration.ofHours(1), 1 << 20), Map.of());
+        PlainQueues.create(
+                node.client(owner), owner, "plain", new HistoryPolicy(Duration.ofHours(1), 1 << 20), Map.of());
         String service = "'room':'plain','service':'parent'";
         alice.ask("jobs.submit", service);
         String spawn = nextJob(alice, alice.open("work", service)) + ",'children':[{'name':'a','service':'nobody'}]";

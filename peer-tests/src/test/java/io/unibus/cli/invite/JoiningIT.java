@@ -2,9 +2,6 @@ package io.unibus.cli.invite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
-import com.sun.net.httpserver.HttpsConfigurator;
-import com.sun.net.httpserver.HttpsServer;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
@@ -17,7 +14,6 @@ import io.unibus.client.invitation.InvitationRequest;
 import io.unibus.client.invitation.InvitationString;
 import io.unibus.client.join.BusJoiner;
 import io.unibus.node.TestNode;
-import io.unibus.node.bus.keys.ClusterAuthority;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
@@ -27,10 +23,7 @@ import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;

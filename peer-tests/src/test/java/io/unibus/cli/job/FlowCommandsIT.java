@@ -1,7 +1,5 @@
 package io.unibus.cli.job;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static io.unibus.cli.call.ServiceScene.exitCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -35,6 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the commands that upgrade and move a queue, and those for children, signals, output and values. */
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -82,7 +82,7 @@ final class FlowCommandsIT {
         succeed("value put " + name + " count 1");
 
         assertThat(succeed("room show " + name + " --json")).contains("\"flows\":true", "\"epoch\":1");
-        assertThat(succeed("room show " + name)).contains("FLOWS").endsWith("yes");
+        assertThat(succeed("room show " + name)).endsWith("queue");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.unibus.cli.mcp;
 
-import io.unibus.client.PlainQueues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -8,6 +7,7 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
+import io.unibus.client.PlainQueues;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.ServiceOffer;
@@ -59,10 +59,7 @@ final class McpRoomsIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         node = TestNode.start(directory, Map.of());
-        alice = UnibusClient.builder(node.http())
-                .identity(ALICE)
-                .stateless()
-                .connect();
+        alice = UnibusClient.builder(node.http()).identity(ALICE).stateless().connect();
         host = new RoomsHost(McpRoomsIT::connect);
     }
 
@@ -316,7 +313,8 @@ final class McpRoomsIT {
         PlainQueues.create(
                 alice.controlPlane(), ALICE, "plain", QUEUE.history().orElseThrow(), Map.of(MODEL.endpoint(), "Model"));
 
-        assertThat(host.fail("get_value", "'room':'plain','name':'note'").text("error")).contains("queue-not-upgraded");
+        assertThat(host.fail("get_value", "'room':'plain','name':'note'").text("error"))
+                .contains("queue-not-upgraded");
     }
 
     @Test

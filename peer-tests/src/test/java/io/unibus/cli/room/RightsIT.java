@@ -20,7 +20,6 @@ import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.file.FileUpload;
-import io.unibus.client.invitation.InvitationRequest;
 import io.unibus.gateway.port.TcpExposure;
 import io.unibus.gateway.port.TcpTarget;
 import io.unibus.node.TestNode;
