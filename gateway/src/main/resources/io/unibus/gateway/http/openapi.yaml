@@ -2507,9 +2507,6 @@ components:
       properties:
         value:
           $ref: "#/components/schemas/Content"
-        also_absent:
-          type: string
-          description: "The name of the kept failure of this step, if that is absent too."
     FoundValue:
       type: object
       properties:

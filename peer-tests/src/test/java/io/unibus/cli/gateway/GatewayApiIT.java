@@ -223,8 +223,8 @@ final class GatewayApiIT {
         alice.ask("steps.store", stream + ",'name':'a','text':'one'");
         alice.ask("steps.store", stream + ",'name':'b','data':'AA'");
         alice.ask("steps.find", stream + ",'name':'a'");
-        assertThat(alice.ask("steps.find", stream + ",'name':'c'").text("also_absent"))
-                .contains("c ↻failed");
+        assertThat(alice.ask("steps.find", stream + ",'name':'c'").object("value"))
+                .isEmpty();
         alice.ask("sleep", stream + ",'name':'nap','duration_ms':0");
         alice.ask("jobs.retry", job);
         alice.ask("finish", stream + ",'error':{'permanent':true}");
