@@ -149,6 +149,21 @@ final class HistorySalvageIT {
     }
 
     @Test
+    void secondMemberCopiesOnlyWhatTheFirstCouldNotRead() {
+        submit(alice, "", "early");
+        alice.rekey();
+        BusRoom bob = inviteBob();
+        owner.room("new").invite(guest, "Bob");
+        submit(alice, "same", "of Alice");
+        submit(bob, "same", "of Bob");
+        salvage("Bob", "new", "--yes");
+
+        assertThat(salvage("Alice", "new", "--yes").out()).containsPattern("jobs +1 +2 +0");
+
+        assertThat(contentsOfTheQueue()).containsExactly("of Alice", "of Bob", "early");
+    }
+
+    @Test
     void jobThatEndsAfterTheReadingStopsTheCopy() {
         String job = submit(alice, "", "one");
         JobSalvage found = alice.salvageJobs();

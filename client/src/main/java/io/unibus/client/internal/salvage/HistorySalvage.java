@@ -6,8 +6,10 @@ import io.unibus.client.internal.receive.HistoryScanner;
 import io.unibus.client.internal.salvage.PlacedRecord.Origin;
 import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.JobContent;
+import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSalvage;
@@ -16,6 +18,7 @@ import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.KnownChain;
 import io.unibus.protocol.message.JobRecord;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,6 +35,9 @@ import java.util.stream.Stream;
 public final class HistorySalvage implements JobSalvage {
     /** The size of the records that are in the memory at once. */
     private static final int PART_BYTES = 16 << 20;
+
+    /** The phases in which a job holds its key. */
+    private static final Set<JobPhase> KEYED_PHASES = EnumSet.complementOf(EnumSet.of(JobPhase.CANCELLED));
 
     /**
      * A job that is done or has failed.
@@ -109,13 +115,14 @@ public final class HistorySalvage implements JobSalvage {
     @Override
     public Map<String, JobHandle> copyTo(JobQueue target) {
         requireUnchanged();
-        Map<String, JobHandle> copies = new LinkedHashMap<>();
-        for (List<HistoryJob> part : partsOf(jobs.stream().filter(HistoryJob::isOpen))) {
+        Map<String, JobHandle> copies = copiesOfOthers(target);
+        for (List<HistoryJob> part :
+                partsOf(jobs.stream().filter(job -> job.isOpen() && !copies.containsKey(job.origin.id())))) {
             Map<String, JobRecord> records = fetch(part);
             Map<String, JobRequest> requests = new LinkedHashMap<>();
             for (HistoryJob job : part) {
                 if (records.get(job.origin.id()) instanceof JobRecord.Job submitted) { // or it has just expired
-                    requests.put(job.origin.id(), requestOf(job.origin, submitted));
+                    requests.put(job.origin.id(), requestOf(job.info(), submitted));
                 }
             }
             try {
@@ -129,14 +136,37 @@ public final class HistorySalvage implements JobSalvage {
         return copies;
     }
 
-    private JobRequest requestOf(Origin origin, JobRecord.Job job) {
-        // Keys belong to a submitter, so those of other members could collide.
-        String key = job.key().filter(own -> origin.sender().equals(self)).orElse(KEY_PREFIX + origin.id());
+    /** Finds the copies that other members have made, since a key prevents only a second submission of the same member. */
+    private Map<String, JobHandle> copiesOfOthers(JobQueue target) {
+        Map<String, List<JobInfo>> byKey = target.list(KEYED_PHASES, Integer.MAX_VALUE).stream()
+                .map(JobDetails::info)
+                .filter(other -> other.key().isPresent() && !other.submitter().equals(self))
+                .collect(Collectors.groupingBy(other -> other.key().orElseThrow()));
+        Map<String, JobHandle> found = new LinkedHashMap<>();
+        jobs.stream()
+                .filter(HistoryJob::isOpen)
+                .map(HistoryJob::info)
+                .forEach(job -> Stream.concat(Stream.of(KEY_PREFIX + job.id()), job.key().stream())
+                        .flatMap(key -> byKey.getOrDefault(key, List.of()).stream())
+                        .filter(other -> other.service().equals(job.service())
+                                && other.key().equals(Optional.of(keyOf(job, other.submitter()))))
+                        .findFirst()
+                        .flatMap(copy -> target.find(copy.id()))
+                        .ifPresent(copy -> found.put(job.id(), copy)));
+        return found;
+    }
+
+    /** Returns the key of the copy that a member makes. Keys belong to a submitter, so those of other members could collide. */
+    private static String keyOf(JobInfo job, Endpoint copier) {
+        return job.key().filter(own -> job.submitter().equals(copier)).orElse(KEY_PREFIX + job.id());
+    }
+
+    private JobRequest requestOf(JobInfo info, JobRecord.Job job) {
         return JobRequest.to(job.service())
                 .content(contentOf(job))
                 .lease(job.lease())
                 .attempts(job.attempts())
-                .key(key);
+                .key(keyOf(info, self));
     }
 
     private static JobContent contentOf(JobRecord.Job job) {
