@@ -1,14 +1,8 @@
 package io.unibus.client.job;
 
-import java.time.Instant;
-
 /** Thrown by {@link IncomingJob#sleep} and by waits to end the handler. Let it pass: the job sleeps whatever the handler does after it. */
 public final class JobSleepException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-
-    public JobSleepException(Instant until) {
-        super("the job sleeps until " + until + ": let this exception end the handler");
-    }
 
     /** @param awaited what the job waits for, such as "its children" */
     public JobSleepException(String awaited) {

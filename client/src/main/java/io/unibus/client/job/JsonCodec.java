@@ -12,11 +12,13 @@ package io.unibus.client.job;
  */
 public interface JsonCodec<T> {
     /** Writes a value as JSON. */
+    @FunctionalInterface
     interface Encoder<T> {
         byte[] encode(T value) throws Exception;
     }
 
     /** Reads a value from JSON. */
+    @FunctionalInterface
     interface Decoder<T> {
         T decode(byte[] json) throws Exception;
     }

@@ -6,13 +6,12 @@ import io.unibus.client.internal.run.StepValue;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /**
- * The steps, sleeps, spawns and waits of one run of a handler. It tells the uses of a name apart, and lets the steps that have begun finish. You need
- * it only to implement {@link IncomingJob}, or to run handlers in another process. Thread-safe.
+ * The steps, sleeps, spawns and waits of one run of a handler. It tells the uses of a name apart, and lets the steps that have begun finish. The command
+ * line uses it to run handlers in another process. Thread-safe.
  */
 public final class StepRun {
     private final RunSteps steps;
@@ -33,11 +32,6 @@ public final class StepRun {
     /** Implements {@link IncomingJob#step(String, Callable)}. */
     public String step(String name, Callable<String> work) throws Exception {
         return steps.step(name, StepValue.TEXT, Optional.empty(), Optional.empty(), work);
-    }
-
-    /** Implements {@link IncomingJob#step(String, StepOption, Callable)}. */
-    public String step(String name, StepOption option, Callable<String> work) throws Exception {
-        return steps.step(name, StepValue.TEXT, Optional.of(option), Optional.empty(), work);
     }
 
     /** Runs a step whose value is bytes. */
@@ -71,16 +65,6 @@ public final class StepRun {
     /** Implements {@link IncomingJob#spawn}. */
     public ChildJob spawn(String name, JobRequest request) {
         return steps.spawn(name, request);
-    }
-
-    /** Implements {@link IncomingJob#spawnAll(String, List)}. */
-    public List<ChildJob> spawnAll(String name, List<JobRequest> requests) {
-        return steps.spawnAll(name, requests);
-    }
-
-    /** Implements {@link IncomingJob#spawnAll(String, Map)}. */
-    public List<ChildJob> spawnAll(String name, Map<String, JobRequest> requests) {
-        return steps.spawnAll(name, requests);
     }
 
     /** Implements {@link IncomingJob#joinOutcomes}, for the children with these names. */
