@@ -115,7 +115,7 @@ public final class ApiManual {
                 || inlineMembers.contains(inAnyLanguage(member));
     }
 
-    /** A type lists what it inherits as its own, so a supertype matters only if programs name it. */
+    /** Returns whether a line has a supertype that programs never name. A type lists its inherited members anyway. */
     private boolean extendsOneNotShown(String line, Set<String> types) {
         return find("^extends (?:\\w+\\.)*" + WORD, line).stream()
                 .anyMatch(parent -> types.contains(parent) && !words.contains(parent));
