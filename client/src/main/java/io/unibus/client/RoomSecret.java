@@ -25,7 +25,7 @@ public final class RoomSecret {
     }
 
     /** Generates a new secret. */
-    static RoomSecret generate(SecureRandom random) {
+    public static RoomSecret generate(SecureRandom random) {
         byte[] bytes = new byte[BYTES];
         random.nextBytes(bytes);
         return new RoomSecret(bytes);
@@ -36,7 +36,7 @@ public final class RoomSecret {
      *
      * @throws SealingException when the recipient's key is not a valid Ed25519 public key
      */
-    SealedKey seal(RoomId room, Epoch epoch, Endpoint author, Endpoint recipient) {
+    public SealedKey seal(RoomId room, Epoch epoch, Endpoint author, Endpoint recipient) {
         byte[] info = new KeyBinding(room, epoch, author, recipient).info();
         return new KeyEnvelope(author, Hpke.seal(x25519PublicKey(recipient), info, bytes)).toSealedKey();
     }
