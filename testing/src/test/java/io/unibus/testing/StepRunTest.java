@@ -1,14 +1,16 @@
 package io.unibus.testing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.run.RunSteps;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JsonCodec;
-import io.unibus.client.job.StepRun;
+import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -167,30 +169,16 @@ final class StepRunTest {
     }
 
     @Test
-    void runOverAnyJobSendsItsWaitWhenItsStepsHaveEnded() throws Exception {
-        fake.run(job -> {
-            StepRun steps = new StepRun(job);
-            steps.run(same -> {
-                steps.step("pay", () -> "run " + runs.incrementAndGet());
-                steps.sleep("nap", Duration.ofHours(1));
-                steps.step("pay", () -> "run " + runs.incrementAndGet());
-            });
-        });
-
-        assertThat(runs).hasValue(2);
-        assertThat(fake.sleeps()).containsOnlyKeys("nap");
-    }
-
-    @Test
     @Timeout(30)
     void runThatAStepEndsDoesNotWaitForThatStep() throws Exception {
-        StepRun steps = new StepRun(fake);
+        RunSteps steps = new RunSteps(fake, new FakeHost(fake, new FakeChildren(), awaited -> {}));
 
-        assertThat(steps.step("pay", () -> {
-                    steps.finish();
-                    return "paid";
-                }))
-                .isEqualTo("paid");
+        CallPart value = steps.step("pay", MessageType.TEXT, () -> {
+            steps.finish();
+            return "paid".getBytes(UTF_8);
+        });
+
+        assertThat(value.text()).isEqualTo("paid");
     }
 
     private static String sleep(IncomingJob job, int days) {

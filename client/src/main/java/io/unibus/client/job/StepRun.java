@@ -2,7 +2,6 @@ package io.unibus.client.job;
 
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.run.RunSteps;
-import io.unibus.client.internal.run.StepValue;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.List;
@@ -17,21 +16,11 @@ public final class StepRun {
     private final RunSteps steps;
 
     /**
-     * Creates a run that uses the job's {@code findStep} and its {@code store} methods. Call it on the handler's thread. Such a run
+     * Creates a run of a job that a queue has given to a handler. Call it on the handler's thread. Such a run
      * keeps its slot while it waits, and parks after a quarter of a second.
      */
     public StepRun(IncomingJob job) {
         this.steps = RunSteps.forProcess(job);
-    }
-
-    /** Runs a handler, and then calls {@link #finish}. A changed child or question is thrown even if the handler has caught it. */
-    public void run(JobHandler handler) throws Exception {
-        steps.run(handler);
-    }
-
-    /** Implements {@link IncomingJob#step(String, Callable)}. */
-    public String step(String name, Callable<String> work) throws Exception {
-        return steps.step(name, StepValue.TEXT, Optional.empty(), Optional.empty(), work);
     }
 
     /** Runs a step whose value is bytes. */
