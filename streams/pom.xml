@@ -20,11 +20,6 @@
       <groupId>io.unibus</groupId>
       <artifactId>unibus-store</artifactId>
     </dependency>
-    <!-- Which formats all nodes of a cluster can read. -->
-    <dependency>
-      <groupId>io.unibus</groupId>
-      <artifactId>unibus-bootstrap</artifactId>
-    </dependency>
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>

@@ -83,7 +83,7 @@ public interface QueueHost {
                             runtime().nanoTime());
         }
         if (!hasFlows()) {
-            throw QueueLimits.needsUpgrade(what);
+            throw QueueLimits.needsUpgrade(epochs().sealingState().subject(), what);
         }
     }
 
