@@ -206,9 +206,9 @@ final class RoomWithoutChainIT {
         private void storeMember(Endpoint member) {
             InviteRequest request =
                     new InviteRequest(member, MemberRole.MEMBER, Epoch.FIRST, Optional.of(sealedFor(member)));
-            inStore(store -> store.commit(
-                            valueOf(store.findRoom(room).orElseThrow().invite(request, STORED_AT)))
-                    .orElseThrow());
+            inStore(store -> assertThat(store.commit(
+                            valueOf(store.findRoom(room).orElseThrow().invite(request, STORED_AT))))
+                    .isPresent());
             awaitMember(member);
         }
 
