@@ -229,8 +229,9 @@ final class EvilHistoryIT extends EvilSceneBase {
         scene.say("missed");
         scene.say("after it");
 
-        WatchedPeer.await(() -> asked.size() >= 5, "asked " + asked.size() + " times");
-        assertThat(Duration.ofNanos(asked.get(4) - asked.get(0))).isGreaterThan(Duration.ofMillis(200));
+        WatchedPeer.await(() -> asked.size() >= 9, "asked " + asked.size() + " times");
+        // At least every second request follows a pause, whose jitter leaves 75 ms or more.
+        assertThat(Duration.ofNanos(asked.get(8) - asked.get(0))).isGreaterThan(Duration.ofMillis(300));
         scene.evil.repent();
         bob.awaitShown("after it");
         assertThat(bob.shown()).containsExactly("genuine", "missed", "after it");
