@@ -36,7 +36,9 @@ final class FishCompletion {
                                         .limit(1)
                                         .map(first -> "not __fish_seen_subcommand_from " + String.join(" ", words)))
                         .toList());
-        command.getCommandSpec().options().forEach(option -> line(condition, option));
+        command.getCommandSpec().options().stream()
+                .filter(option -> !option.hidden())
+                .forEach(option -> line(condition, option));
         command.getSubcommands().forEach((word, subcommand) -> {
             line(condition, "-f -a " + word, describe(subcommand.getCommandSpec()));
             add(subcommand, Stream.concat(path.stream(), Stream.of(word)).toList());

@@ -126,7 +126,9 @@ public final class ManPageWriter {
         command.positionalParameters()
                 .forEach(
                         parameter -> item("\\fI" + escaped(parameter.paramLabel()) + "\\fR", descriptionOf(parameter)));
-        command.options().stream().filter(option -> !isAmong(shared, option)).forEach(this::option);
+        command.options().stream()
+                .filter(option -> !option.hidden() && !isAmong(shared, option))
+                .forEach(this::option);
     }
 
     private void option(OptionSpec option) {

@@ -16,6 +16,7 @@ class ManPageWriterTest {
         assertThat(pages)
                 .containsKey("unibus.1")
                 .hasSize(1 + unibus.getSubcommands().size());
+        assertThat(pages.get("unibus-room.1")).doesNotContain("\\-\\-flows");
         unibus.getSubcommands()
                 .forEach((word, command) -> assertPageHolds(pages.getOrDefault("unibus-" + word + ".1", ""), command));
     }
@@ -31,7 +32,9 @@ class ManPageWriterTest {
 
     private static void assertPageHolds(String page, CommandLine command) {
         for (OptionSpec option : command.getCommandSpec().options()) {
-            assertThat(page).contains(option.longestName().replace("-", "\\-"));
+            if (!option.hidden()) {
+                assertThat(page).contains(option.longestName().replace("-", "\\-"));
+            }
         }
         command.getSubcommands().values().forEach(subcommand -> {
             assertThat(page)
