@@ -2,7 +2,7 @@ package io.unibus.client.internal.salvage;
 
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.http.HistoryPage;
-import io.unibus.client.internal.receive.HistoryScanner;
+import io.unibus.client.internal.receive.HistoryRangeReader;
 import io.unibus.client.internal.salvage.PlacedRecord.Origin;
 import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.JobContent;
@@ -39,13 +39,6 @@ public final class HistorySalvage implements JobSalvage {
     /** The phases in which a job holds its key. */
     private static final Set<JobPhase> KEYED_PHASES = EnumSet.complementOf(EnumSet.of(JobPhase.CANCELLED));
 
-    /**
-     * A job that is done or has failed.
-     *
-     * @param result the text of the error if the job has failed; empty if no worker has ended it
-     */
-    public record EndedJob(JobInfo info, JobContent content, Optional<JobContent> result) {}
-
     private record ChainMembership(KnownChain chain) implements HistoryLedger.Membership {
         @Override
         public boolean wasMember(Endpoint endpoint, long link) {
@@ -58,13 +51,14 @@ public final class HistorySalvage implements JobSalvage {
         }
     }
 
-    private final HistoryScanner history;
+    private final HistoryRangeReader history;
     private final Endpoint self;
     private final List<HistoryJob> jobs;
     private final long end;
     private final long unreadFrames;
 
-    private HistorySalvage(HistoryScanner history, Endpoint self, List<HistoryJob> jobs, long end, long unreadFrames) {
+    private HistorySalvage(
+            HistoryRangeReader history, Endpoint self, List<HistoryJob> jobs, long end, long unreadFrames) {
         this.history = history;
         this.self = self;
         this.jobs = jobs;
@@ -72,7 +66,7 @@ public final class HistorySalvage implements JobSalvage {
         this.unreadFrames = unreadFrames;
     }
 
-    public static HistorySalvage read(HistoryScanner history, KnownChain chain, Endpoint self) {
+    public static HistorySalvage read(HistoryRangeReader history, KnownChain chain, Endpoint self) {
         HistoryPage range = history.range();
         HistoryLedger ledger = new HistoryLedger(new ChainMembership(chain));
         AtomicLong unread = new AtomicLong(range.last() - range.beginning());
@@ -86,7 +80,6 @@ public final class HistorySalvage implements JobSalvage {
         return new HistorySalvage(history, self, ledger.finish(chain.head().number()), range.last(), unread.get());
     }
 
-    /** Returns the number of frames that this member cannot read, such as those from before its invitation. */
     @Override
     public long lostFrames() {
         return unreadFrames;
@@ -97,7 +90,7 @@ public final class HistorySalvage implements JobSalvage {
         return jobs.stream().map(HistoryJob::info).toList();
     }
 
-    /** Passes each job that is not copied to a visitor, oldest first. */
+    @Override
     public void readEnded(Consumer<EndedJob> visitor) {
         for (List<HistoryJob> part : partsOf(jobs.stream().filter(job -> !job.isOpen()))) {
             Map<String, JobRecord> records = fetch(part);

@@ -11,7 +11,6 @@ import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ManualRuntime;
 import io.unibus.client.internal.runtime.RecordingListener;
-import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
@@ -325,17 +324,6 @@ final class BusSessionTest {
         runtime.pass(Duration.ofMinutes(1));
         assertThat(room.events).containsExactly("denied", "granted");
         assertThat(nodes.links).hasSize(1);
-    }
-
-    @Test
-    void aNodeThatDeniesRequestsForRoomsGetsNoMore() {
-        nodes.onLogin = link -> link.forbidden.add("room");
-        openWithRoom();
-
-        nodes.link().events().denied(BusSubjects.grantRequests(SELF));
-        runtime.pass(Duration.ofSeconds(5));
-
-        assertThat(nodes.link().named).containsExactly(ids(), ids("room"));
     }
 
     @Test

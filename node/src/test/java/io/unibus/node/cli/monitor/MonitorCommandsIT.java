@@ -76,7 +76,7 @@ class MonitorCommandsIT {
         CommandRun run = CommandRun.of("check --data-dir " + directory.resolve("data"));
 
         // A nearly full disk of this machine is a true warning.
-        String verdict = json(send("GET", node.http() + "/status"))
+        String verdict = json(send("GET", node.http() + "/status", "Accept", "application/json"))
                 .object("health")
                 .orElseThrow()
                 .requiredString("verdict");

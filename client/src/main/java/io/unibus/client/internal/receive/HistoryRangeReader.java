@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reads parts of a history on the calling thread, by the rules for past frames. Thread-safe. */
-public final class HistoryScanner {
+public final class HistoryRangeReader {
     private final HistoryCursor.Context context;
 
-    public HistoryScanner(FrameInput.Parts parts, HistoryPages pages) {
+    public HistoryRangeReader(FrameInput.Parts parts, HistoryPages pages) {
         this.context = new HistoryCursor.Context(pages, parts.codec(), parts.reports(), parts.runtime()::nanoTime);
     }
 

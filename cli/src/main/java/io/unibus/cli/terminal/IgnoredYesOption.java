@@ -1,4 +1,4 @@
-package io.unibus.cli.options;
+package io.unibus.cli.terminal;
 
 import picocli.CommandLine.Option;
 
