@@ -90,7 +90,7 @@ final class SlowNetworkIT {
 
     private static BusRoom queueOf(UnibusClient owner, SlowPeer member) {
         BusRoom room = owner.createRoom(
-                Optional.empty(), RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 16 << 20)));
+                Optional.empty(), RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 16 << 20)));
         room.invite(member.client().endpoint());
         return room;
     }
