@@ -2,6 +2,7 @@ package io.unibus.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.testsupport.ReservedPorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -39,16 +40,10 @@ class PeerProbesTest {
 
     @Test
     void closedPortRefuses() throws Exception {
-        PeerAddress peer = new PeerAddress("127.0.0.1", closedPort());
+        PeerAddress peer = new PeerAddress("127.0.0.1", ReservedPorts.next());
         try (PeerProbes probes = new PeerProbes(Optional::empty)) {
             assertThat(probes.probe(List.of(peer)))
                     .containsExactly(ProbeResult.without(peer, ProbeResult.Status.REFUSED));
-        }
-    }
-
-    private static int closedPort() throws IOException {
-        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return listener.getLocalPort();
         }
     }
 

@@ -19,9 +19,8 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
 import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.ReservedPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -205,10 +204,7 @@ final class ControlPlaneClientTest {
 
     @Test
     void aRefusedConnectionChangedNothing() throws IOException {
-        URI nobody;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            nobody = URI.create("http://127.0.0.1:" + socket.getLocalPort());
-        }
+        URI nobody = URI.create("http://127.0.0.1:" + ReservedPorts.next());
         ControlPlaneClient lost = ControlPlaneClient.of(nobody, me);
 
         assertThatExceptionOfType(UnreachableException.class)

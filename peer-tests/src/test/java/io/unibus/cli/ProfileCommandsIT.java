@@ -12,6 +12,7 @@ import io.unibus.node.cli.Main;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.UserRole;
 import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.ReservedPorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -258,9 +259,7 @@ final class ProfileCommandsIT {
     }
 
     private static URI closedUrl() throws IOException {
-        try (ServerSocket socket = listen()) {
-            return urlOf(socket);
-        }
+        return URI.create("https://127.0.0.1:" + ReservedPorts.next());
     }
 
     private static CommandRun run(Profile profile, String words) {

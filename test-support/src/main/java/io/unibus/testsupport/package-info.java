@@ -1,4 +1,4 @@
-/** What the tests of all modules share: their tiers, the limit of their waits, and their turns on the machine. */
+/** What the tests of all modules share: their tiers, the limit of their waits, their ports, and their turns on the machine. */
 @NullMarked
 package io.unibus.testsupport;
 

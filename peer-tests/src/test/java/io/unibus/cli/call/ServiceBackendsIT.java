@@ -21,6 +21,7 @@ import io.unibus.client.job.JobResult;
 import io.unibus.gateway.forward.HttpTarget;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testsupport.HangLimit;
+import io.unibus.testsupport.ReservedPorts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -411,10 +412,7 @@ final class ServiceBackendsIT {
                 "/",
                 exchange -> respond(
                         exchange, 200, new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = ReservedPorts.next();
         opened.push(() -> server.stop(0));
         JobHandle job = submitTo(new BackendHandler(serverAt(port), notices::add), 1);
         assertThat(notices.take()).contains("waits for at most 300 s: the worker cannot reach its server");

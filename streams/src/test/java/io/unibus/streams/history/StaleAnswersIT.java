@@ -25,8 +25,7 @@ import io.unibus.streams.jetstream.KeyedStream;
 import io.unibus.streams.jetstream.MessageQuery;
 import io.unibus.streams.jetstream.StreamStatus;
 import io.unibus.testsupport.HangLimit;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.unibus.testsupport.ReservedPorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,10 +56,7 @@ final class StaleAnswersIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        HostPort routes;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            routes = new HostPort("127.0.0.1", free.getLocalPort());
-        }
+        HostPort routes = new HostPort("127.0.0.1", ReservedPorts.next());
         ServerConfig config = ServerConfig.builder("a")
                 .clients(new HostPort("127.0.0.1", 0))
                 .cluster(new ClusterConfig("test", routes, List.of(routes), Optional.empty()))

@@ -20,6 +20,7 @@ import io.unibus.embeddednats.ServerConfig;
 import io.unibus.embeddednats.ServerTrouble;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
+import io.unibus.testsupport.ReservedPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -234,8 +235,6 @@ final class RouteTlsIT {
     }
 
     private static HostPort freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new HostPort("127.0.0.1", socket.getLocalPort());
-        }
+        return new HostPort("127.0.0.1", ReservedPorts.next());
     }
 }

@@ -1,4 +1,4 @@
-package io.unibus.embeddednats;
+package io.unibus.testsupport;
 
 import java.io.IOException;
 import java.net.BindException;
@@ -11,14 +11,15 @@ import java.util.List;
  * Provides ports of 127.0.0.1 that stay free until a test uses them. They lie below the ephemeral ports, which the kernel gives to any
  * listener or connection. This JVM listens on the port before each until it ends, which keeps other test JVMs away. Thread-safe.
  */
-final class ReservedPorts {
+public final class ReservedPorts {
     private static final int FIRST_PORT = 24_000;
     private static final int LAST_PORT = 32_000;
     private static final List<ServerSocket> reservations = new ArrayList<>();
 
     private ReservedPorts() {}
 
-    static synchronized int next() throws IOException {
+    /** Returns a port on which nothing listens, for a server that starts later or for a connection that must be refused. */
+    public static synchronized int next() throws IOException {
         for (int port = FIRST_PORT; port < LAST_PORT; port += 2) {
             try {
                 reservations.add(listen(port));
