@@ -19,7 +19,6 @@ x-options: &options
   UNIBUS_CLUSTER_KEY: /run/cluster.key
   UNIBUS_HTTP: 0.0.0.0:8420
   UNIBUS_NATS: 0.0.0.0:4222
-  UNIBUS_BUS_AUTH: enforce
   UNIBUS_TLS: auto
 
 services:

@@ -101,7 +101,7 @@ def _installed_command(npm_project: Path | None) -> list[str]:
 def _own_node(unibus: Program) -> Iterator[bytes]:
     """Runs a node, and gives an invitation to it."""
     data = f"--data-dir={unibus.directory / 'data'}"
-    with unibus.running("node", data, "--http=127.0.0.1:0", "--nats=127.0.0.1:0", "--bus-auth=enforce", "--tls=auto", until="node ready"):
+    with unibus.running("node", data, "--http=127.0.0.1:0", "--nats=127.0.0.1:0", "--tls=auto", until="node ready"):
         yield unibus.run("invite", data, "--name=smoke", "--admin")
 
 

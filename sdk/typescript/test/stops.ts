@@ -104,7 +104,7 @@ privateGatewayTest('a drain lasts until a node is back to store its result, or n
   const [host, identity] = [`127.0.83.${randomInt(2, 255)}`, join(directory, 'drain.seed')];
   const startNode = async () => {
     const args = ['node', '--data-dir', join(directory, 'drain'), '--http', `${host}:18470`, '--nats', `${host}:14250`];
-    const child = spawn('unibus', args, { env });
+    const child = spawn('unibus', [...args, '--bus-auth', 'off'], { env });
     t.after(() => stop(child, 'SIGTERM'));
     await lineOf(child, /node ready/);
     return child;

@@ -129,9 +129,7 @@ final class ClusterUnderTest implements RunningBus {
         builder.command().addAll(List.of(arguments));
         builder.environment().put("UNIBUS_CLUSTER_DIR", directory.toString());
         builder.environment().put("UNIBUS_CLUSTER_NETWORK", network);
-        if (isDeployed) {
-            builder.environment().putAll(Map.of("UNIBUS_BUS_AUTH", "enforce", "UNIBUS_TLS", "auto"));
-        }
+        builder.environment().putAll(isDeployed ? Map.of("UNIBUS_TLS", "auto") : Map.of("UNIBUS_BUS_AUTH", "off"));
         run(builder, command + ".log");
     }
 

@@ -61,7 +61,8 @@ final class NodeUnderTest implements RunningBus {
                 root.resolve("bin/unibus").toString(), "node", "--data-dir", data.toString(), "--nats", "127.0.0.1:0"));
 
         command.addAll(List.of(options));
-        builder.environment().put("UNIBUS_HTTP", "127.0.0.1:0"); // an option overrides it
+        builder.environment()
+                .putAll(Map.of("UNIBUS_HTTP", "127.0.0.1:0", "UNIBUS_BUS_AUTH", "off")); // options override them
         builder.command(command).redirectError(log.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         long begin = System.nanoTime();

@@ -7,15 +7,19 @@ public final class RevokedException extends ClientException {
     private static final long serialVersionUID = 1L;
 
     public RevokedException(Endpoint endpoint, Throwable cause) {
-        super(endpoint + explain(cause), cause);
+        super(explain(endpoint, cause), cause);
     }
 
-    private static String explain(Throwable cause) {
+    private static String explain(Endpoint endpoint, Throwable cause) {
+        if (cause instanceof ProblemException problem && problem.hasCode("user-unknown")) {
+            return String.valueOf(problem.getMessage()); // the node says how to join
+        }
         if (cause instanceof ProblemException problem && problem.hasCode("user-revoked")) {
-            return " was revoked by an admin, or its time as a guest has ended (user-revoked). That is final: ask for"
+            return endpoint
+                    + " was revoked by an admin, or its time as a guest has ended (user-revoked). That is final: ask for"
                     + " a new invitation, and join with a new profile";
         }
-        return " is not on the allowlist, or was revoked (" + cause.getMessage()
+        return endpoint + " is not on the allowlist, or was revoked (" + cause.getMessage()
                 + "): ask an admin, who can check with `unibus user list`";
     }
 }

@@ -36,6 +36,7 @@ final class InitCommandIT {
                     .in(scenario.directory("data-" + number))
                     .http(network.host(number) + ":" + ClusterNetwork.HTTP_PORT)
                     .nats(network.nats(number))
+                    .withOwnBusAuth()
                     .with("--config", directory.resolve("node.properties").toString(), "--name", "host-" + number)
                     .start());
         }

@@ -56,10 +56,12 @@ final class NodeProcess {
     /** The content of {@code node.json}. */
     record Announcement(long pid, long childPid, URI http, String nats) {}
 
-    /** Collects the options of a node. */
+    /** Collects the options of a node. Unless they set bus-auth, it believes the names that callers give. */
     static final class Builder {
+        private static final String BUS_AUTH = "UNIBUS_BUS_AUTH";
+
         private final Scenario scenario;
-        private final Map<String, String> environment = new LinkedHashMap<>();
+        private final Map<String, String> environment = new LinkedHashMap<>(Map.of(BUS_AUTH, "off"));
         private final List<String> arguments = new ArrayList<>();
         private List<String> prefix = List.of();
         private String kind = "node";
@@ -94,6 +96,12 @@ final class NodeProcess {
 
         Builder with(String... more) {
             arguments.addAll(List.of(more));
+            return this;
+        }
+
+        /** Leaves bus-auth to the node's default, or to its configuration file. */
+        Builder withOwnBusAuth() {
+            environment.remove(BUS_AUTH);
             return this;
         }
 

@@ -32,7 +32,7 @@ final class ReadmeCommandsIT {
     void jobGetsItsApproval() throws IOException {
         scenario.aNode()
                 .in(scenario.directory("unibus-data"))
-                .with("--bus-auth", "enforce")
+                .withOwnBusAuth()
                 .start()
                 .awaitReady();
         type("bin/unibus invite --name alice --admin | bin/unibus join");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.client.Identity;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +25,7 @@ final class ReadmeTourIT {
     void everyCommandOfTheTourWorks() throws IOException {
         Path directory = Files.createDirectory(scenario.directory("reader"));
 
-        Unibus.Result result = type("README.md", directory, "--bus-auth", "enforce");
+        Unibus.Result result = type("README.md", directory);
 
         assertThat(result.errors()).contains("bob has joined team.chat");
         assertThat(result.output()).contains(" as alice, U", " as bob, U", "member of team.chat");
@@ -51,12 +52,27 @@ final class ReadmeTourIT {
         assertThat(result.output()).as("what Bob hears").endsWith("Alice: Hello, Bob\n");
     }
 
-    private Unibus.Result type(String page, Path directory, String... options) throws IOException {
+    @Test
+    void nodeWithoutOptionsRefusesAStrangerAndSaysHowToJoin() {
+        URI url = scenario.aNode().withOwnBusAuth().start().awaitReady().http();
+        String seed = scenario.directory("stranger.seed").toString();
+        String stranger =
+                scenario.unibus().run("identity", "new", seed).output().strip();
+
+        for (String command : List.of("room create team", "send team Hello")) {
+            String typed = command + " --url " + url + " --identity " + seed;
+            Unibus.Result refused = scenario.unibus().run(typed.split(" ", -1));
+            assertThat(refused.exitCode()).isNotZero();
+            assertThat(refused.errors()).contains("`unibus join`", "`unibus user add " + stranger + " --handle NAME`");
+        }
+    }
+
+    private Unibus.Result type(String page, Path directory) throws IOException {
         Files.createSymbolicLink(directory.resolve("bin"), Unibus.root().resolve("bin"));
         // The commands find the node by its data directory, so the default ports stay free for the reader's own node.
         scenario.aNode()
                 .in(directory.resolve("unibus-data"))
-                .with(options)
+                .withOwnBusAuth()
                 .start()
                 .awaitReady();
 

@@ -35,7 +35,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node.
+     * Starts a node. Unless the options set bus-auth, it believes the names that callers give.
      *
      * @param options additional options
      */
@@ -48,6 +48,7 @@ public final class TestNode implements AutoCloseable {
         Map<NodeOption, String> all = new EnumMap<>(Map.of(
                 NodeOption.DATA_DIR, dataDir.toString(),
                 NodeOption.NAME, "node-1",
+                NodeOption.BUS_AUTH, "off",
                 NodeOption.HTTP, "127.0.0.1:0",
                 NodeOption.NATS, "127.0.0.1:0",
                 NodeOption.OP_TIMEOUT, OP_TIMEOUT.toSeconds() + "s"));

@@ -156,6 +156,8 @@ final class BusHostNameIT {
                 Map.of(
                         NodeOption.DATA_DIR,
                         directory.resolve("data").toString(),
+                        NodeOption.BUS_AUTH,
+                        "off",
                         NodeOption.HTTP,
                         "localhost:0",
                         NodeOption.NATS,

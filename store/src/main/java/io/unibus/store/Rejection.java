@@ -480,7 +480,10 @@ public sealed interface Rejection {
 
         @Override
         public String detail() {
-            return "Endpoint " + endpoint + " is not on the allowlist: an admin can add it with `unibus user add`.";
+            return "Endpoint " + endpoint
+                    + " is not on the allowlist. To join, pass an invitation of `unibus invite` to `unibus join`. To keep"
+                    + " this identity, let an admin or the node's host run `unibus user add " + endpoint
+                    + " --handle NAME`.";
         }
     }
 

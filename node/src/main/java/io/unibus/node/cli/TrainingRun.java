@@ -108,7 +108,7 @@ public final class TrainingRun {
 
     /** Returns a node as {@code unibus init} sets it up, with TLS and an allowlist. */
     private Node deployedNode() {
-        return node("alone", Map.of(NodeOption.TLS, "auto", NodeOption.BUS_AUTH, "enforce"));
+        return node("alone", Map.of(NodeOption.TLS, "auto"));
     }
 
     /** Adds a user to that node, and returns its profile. */

@@ -21,6 +21,11 @@ public enum FeatureFlag {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** Returns the state of a node that is given neither the flag nor its option. */
+    String defaultState() {
+        return this == BUS_AUTH ? "enforce" : "off";
+    }
+
     /** Returns the states in order, from not rolled out to fully rolled out. */
     List<String> states() {
         return states;

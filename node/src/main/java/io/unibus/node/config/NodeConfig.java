@@ -96,10 +96,11 @@ public record NodeConfig(
      */
     public record EffectiveState(String state, String decidedBy) {}
 
-    /** Returns what others can do because {@code --insecure} lets the node listen beyond loopback; mostly nothing. */
+    /** Returns what others can do because of {@code --bus-auth} or {@code --insecure}; nothing by default. */
     public List<String> risks() {
         return Stream.of(http, nats)
                 .flatMap(address -> ExposureRule.risk(address, busAuth, tls.isOn()).stream())
+                .distinct()
                 .toList();
     }
 }

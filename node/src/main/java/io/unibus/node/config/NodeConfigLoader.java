@@ -280,7 +280,7 @@ public final class NodeConfigLoader {
     private Map<FeatureFlag, NodeConfig.EffectiveState> featureStates() {
         Map<FeatureFlag, NodeConfig.EffectiveState> states = new EnumMap<>(FeatureFlag.class);
         for (FeatureFlag flag : FeatureFlag.values()) {
-            states.put(flag, new NodeConfig.EffectiveState(flag.states().get(0), "default"));
+            states.put(flag, new NodeConfig.EffectiveState(flag.defaultState(), "default"));
         }
         values.get(NodeOption.FEATURE_FLAGS).ifPresent(given -> applyFlags(given, states));
         StoreKind store = option(NodeOption.STORE, StoreKind.SQLITE, NodeConfigLoader::storeKind);
@@ -288,7 +288,7 @@ public final class NodeConfigLoader {
                 .ifPresent(given -> states.put(
                         FeatureFlag.DECENTRALIZED,
                         new NodeConfig.EffectiveState(store == StoreKind.KV ? "on" : "off", given.source())));
-        BusAuth busAuth = option(NodeOption.BUS_AUTH, BusAuth.OFF, BusAuth::parse);
+        BusAuth busAuth = option(NodeOption.BUS_AUTH, BusAuth.ENFORCE, BusAuth::parse);
         values.get(NodeOption.BUS_AUTH)
                 .ifPresent(given -> states.put(
                         FeatureFlag.BUS_AUTH, new NodeConfig.EffectiveState(busAuth.toString(), given.source())));

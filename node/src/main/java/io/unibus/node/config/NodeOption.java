@@ -59,9 +59,9 @@ public enum NodeOption {
                     + " served before."),
     BUS_AUTH(
             "off|soft|enforce",
-            "off",
-            "How callers are authenticated: off accepts the name they give; soft does too, but counts callers"
-                    + " without proof; enforce admits only authenticated users."),
+            "enforce",
+            "How callers are authenticated: enforce admits only users who prove their identity; off believes the name"
+                    + " that a caller gives; soft does too, but counts callers without proof."),
     TLS(
             "off|auto|files",
             "off",

@@ -55,8 +55,6 @@ final class ThrowawayNode implements AutoCloseable {
                         otherName,
                         NodeOption.NATS,
                         "127.0.0.1:" + natsPort,
-                        NodeOption.BUS_AUTH,
-                        "enforce",
                         NodeOption.OP_TIMEOUT,
                         OP_TIMEOUT.toSeconds() + "s"),
                 Map.of()));

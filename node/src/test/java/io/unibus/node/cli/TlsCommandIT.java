@@ -45,6 +45,7 @@ final class TlsCommandIT {
                         NodeOption.HTTP, "127.0.0.1:0",
                         NodeOption.NATS, "127.0.0.1:0",
                         NodeOption.STORE, "kv",
+                        NodeOption.BUS_AUTH, "off",
                         NodeOption.OP_TIMEOUT, TestNode.OP_TIMEOUT.toSeconds() + "s",
                         NodeOption.TLS, "auto"),
                 Map.of())));

@@ -46,7 +46,8 @@ class NodeConfigTest {
         assertThat(config.natsDebug()).isEqualTo(DebugMode.OFF);
         assertThat(config.featureStates())
                 .containsOnlyKeys(FeatureFlag.values())
-                .allSatisfy((flag, state) -> assertThat(state.state()).isEqualTo("off"));
+                .allSatisfy((flag, state) ->
+                        assertThat(state.state()).isEqualTo(flag == FeatureFlag.BUS_AUTH ? "enforce" : "off"));
     }
 
     @Test
@@ -534,6 +535,25 @@ class NodeConfigTest {
                         .risks())
                 .singleElement()
                 .asString()
-                .contains("anybody who reaches 0.0.0.0:8420");
+                .contains("anybody on the network path", "0.0.0.0:8420");
+    }
+
+    @Test
+    void nodeWithoutAnyOptionAuthenticates() throws IOException {
+        NodeConfig bare = load(NO_FLAGS, NO_ENVIRONMENT);
+        assertThat(bare.busAuth()).isEqualTo(BusAuth.ENFORCE);
+        assertThat(bare.risks()).isEmpty();
+        assertThat(load(Map.of(NodeOption.FEATURE_FLAGS, file("{}")), NO_ENVIRONMENT)
+                        .busAuth())
+                .isEqualTo(BusAuth.ENFORCE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"off", "soft"})
+    void whatAnOpenModeAllowsIsToldOnLoopbackToo(String mode) {
+        assertThat(load(Map.of(NodeOption.BUS_AUTH, mode), NO_ENVIRONMENT).risks())
+                .singleElement()
+                .asString()
+                .contains("bus-auth " + mode, "every user of this host can pretend to be any user, also an admin");
     }
 }

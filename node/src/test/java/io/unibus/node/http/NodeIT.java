@@ -79,6 +79,7 @@ class NodeIT {
                 Map.of(
                         NodeOption.DATA_DIR, dataDir.toString(),
                         NodeOption.NAME, "node-1",
+                        NodeOption.BUS_AUTH, "off",
                         NodeOption.HTTP, "127.0.0.1:0",
                         NodeOption.NATS, "127.0.0.1:0",
                         NodeOption.OP_TIMEOUT, TestNode.OP_TIMEOUT.toSeconds() + "s"),

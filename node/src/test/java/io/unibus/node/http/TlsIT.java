@@ -368,6 +368,7 @@ final class TlsIT {
 
     private void start(Map<NodeOption, String> options) {
         Map<NodeOption, String> all = new EnumMap<>(NodeOption.class);
+        all.put(NodeOption.BUS_AUTH, "off");
         all.putAll(options);
         all.put(NodeOption.DATA_DIR, directory.resolve("data").toString());
         all.put(NodeOption.NAME, "node-1");

@@ -59,8 +59,6 @@ final class DevNode implements AutoCloseable {
                 "127.0.0.1:" + ports.http(),
                 NodeOption.NATS,
                 "127.0.0.1:" + ports.nats(),
-                NodeOption.BUS_AUTH,
-                "enforce",
                 NodeOption.OP_TIMEOUT,
                 OP_TIMEOUT.toSeconds() + "s");
         Node node = new Node(NodeConfigLoader.load(OptionValues.resolve(options, Map.of())));
