@@ -68,7 +68,7 @@ public final class ServerRemoval {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             Optional<JsonValue> answer = request(connection, PeerId.of(name));
             if (answer.isPresent() && isRemoved(answer.get(), attempt > 1)) {
-                log.info("server {} was removed from the cluster; the others take over its replicas", name);
+                log.info("server {} was removed from the cluster", name);
                 return Outcome.done(name);
             }
         }

@@ -25,10 +25,11 @@ public final class ClusterCommand extends BaseCommand {
                 "Remove a node that is gone for good. For admins.",
                 "",
                 "Its copies of records and histories are replaced as soon as there is a node that has none yet: remove the"
-                        + " dead node first, and then start a new one under a new name. A running node is not removed. A node that returns under its"
+                        + " dead node first, and then start the new one. The removed node cannot join again with its old"
+                        + " data, and no node can use its name for five minutes. A running node is not removed. A node that returns under its"
                         + " old name with an empty disk needs no removal.",
                 "",
-                "Waits for up to 5 minutes until the running nodes have these copies, and exits with 69 if they do"
+                "If a running node can take these copies, waits for up to 5 minutes until it has them, and exits with 69 if it does"
                         + " not. Then it says whether the cluster survives the loss of another node."
             },
             footer = {"", "Example:", "  unibus cluster remove --identity admin.seed node3"})
@@ -50,14 +51,14 @@ public final class ClusterCommand extends BaseCommand {
             SafeToStopCommand.requireNodeName(spec.commandLine(), name);
             confirmation.require(
                     spec.commandLine().getErr(),
-                    "Remove node " + name + " from the cluster for good? The others take over its replicas, and"
-                            + " the data on its disk is not used any more.");
+                    "Remove node " + name
+                            + " from the cluster for good? The data on its disk can never be used in it again.");
             client.request("DELETE", "/nodes/" + name, new byte[0]);
             json.print(
                     out(),
                     fields -> fields.field("removed", name),
-                    () -> out().println("removed node " + name + " from the cluster; waiting for the others to take"
-                            + " over its replicas"));
+                    () -> out().println("removed node " + name
+                            + " from the cluster; its replicas go to a node that lacks them, as soon as there is one"));
             out().flush();
             JsonObject status = new ReplicaTakeover(name, () -> client.request("GET", "/status", new byte[0]))
                     .await(TAKEOVER_LIMIT);

@@ -88,6 +88,7 @@ public final class InitCommand extends BaseCommand {
                 Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
             }
             Optional<GroupPrincipal> service = serviceGroup();
+            boolean isFirst = cluster.isEmpty() || !Files.exists(key);
             if (!cluster.isEmpty()) {
                 createOrRequireKey(key, service);
             }
@@ -95,7 +96,7 @@ public final class InitCommand extends BaseCommand {
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
             NodeConfigLoader.load(OptionValues.resolve(Map.of(NodeOption.CONFIG, file.toString()), Map.of()));
             out().println("written: " + file);
-            printNextSteps(file, key, service.isPresent());
+            printNextSteps(file, key, service.isPresent(), isFirst);
         } catch (FileAlreadyExistsException e) {
             throw new FatalException(
                     ExitCode.CONFIGURATION, directory + " is a file, not a directory: name another with --dir", e);
@@ -234,14 +235,15 @@ public final class InitCommand extends BaseCommand {
         return text.toString();
     }
 
-    private void printNextSteps(Path file, Path key, boolean isService) {
+    /** @param isFirst false if the secret was there already, so that the other hosts and an admin may exist too */
+    private void printNextSteps(Path file, Path key, boolean isService, boolean isFirst) {
         String start = isService ? "systemctl enable --now unibus" : "unibus node --config " + file;
         String suffix = directory.equals(Path.of("/etc/unibus")) ? "" : " --dir " + file.getParent();
         out().println("\nStart this node:\n  " + start);
+        if (!isFirst) {
+            return;
+        }
         if (!cluster.isEmpty()) {
-            if (!host.equals(cluster.get(0))) {
-                return; // the first host has told the rest
-            }
             for (String other : cluster.subList(1, cluster.size())) {
                 out().println("\nOn " + other + ":");
                 out().println("  " + (isService ? "" : "mkdir -p " + file.getParent() + " && ")

@@ -73,6 +73,16 @@ class InitCommandTest {
         }
     }
 
+    @Test
+    void firstHostWithACopiedSecretIsOnlyToldToStart() throws IOException {
+        init("--host 127.0.9.1 --cluster " + HOSTS, directory);
+        Files.delete(directory.resolve("node.properties"));
+
+        assertThat(init("--host 127.0.9.1 --cluster " + HOSTS, directory).out())
+                .contains("Start this node")
+                .doesNotContain("On 127.0.9.2", "first admin");
+    }
+
     /** The service runs as a user of its own, while root sets up the host. */
     @Test
     void rootAndTheServiceMayReadTheSecret() throws IOException {
