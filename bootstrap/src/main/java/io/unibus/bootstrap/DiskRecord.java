@@ -50,8 +50,30 @@ public record DiskRecord(
      * @param key the key that was written; each node has its own, which it writes again and again
      * @param revision the revision of the write: that of the key is never lower in the same cluster
      * @param at the time of the write, by the clock of the node
+     * @param members the {@link PeerId}s of the cluster's servers just after the write; empty if they are unknown
      */
-    public record Mark(String key, long revision, Instant at) {
+    public record Mark(String key, long revision, Instant at, Set<String> members) {
+        public Mark {
+            members = Set.copyOf(members);
+        }
+
+        public Mark(String key, long revision, Instant at) {
+            this(key, revision, at, Set.of());
+        }
+
+        public Mark withMembers(Set<String> ids) {
+            return new Mark(key, revision, at, ids);
+        }
+
+        /** Returns whether a server was a member at this mark, and no longer at another one. */
+        boolean precedesRemoval(String name, Mark other) {
+            String id = PeerId.of(name);
+            return revision < other.revision
+                    && (members.isEmpty() || members.contains(id))
+                    && !other.members.isEmpty()
+                    && !other.members.contains(id);
+        }
+
         /** Compares revisions as well, in case a clock is wrong. */
         private boolean isOlderThan(Mark other) {
             return revision < other.revision && at.plus(OLDER).isBefore(other.at);
@@ -61,10 +83,15 @@ public record DiskRecord(
             json.field("key", key);
             json.field("revision", revision);
             json.field("at", at);
+            json.strings("members", members.stream().sorted().toList());
         }
 
         static Mark parse(JsonObject json) {
-            return new Mark(json.requiredString("key"), json.requiredLong("revision"), json.requiredInstant("at"));
+            return new Mark(
+                    json.requiredString("key"),
+                    json.requiredLong("revision"),
+                    json.requiredInstant("at"),
+                    Set.copyOf(json.strings("members")));
         }
     }
 

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  *     one that has just begun, and has served the cluster
  * @param remembers whether its cluster has the {@linkplain DiskRecord.Mark mark} of the receiving node; empty if it
  *     cannot tell
- * @param founders the ids of the disks with which it founds a new cluster
+ * @param founders the ids of the disks with which it founds a new cluster, or proposes to while it is not running
  * @param waitingMillis the time since it began to ask; 0 if it is running
  */
 public record JoinClaim(

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Negotiates with the other nodes whether this node's server may join them with its store. For this, a server without a
- * store exchanges {@link JoinClaim}s with the other nodes, and {@link JoinPolicy} decides on them. Use it once, in one
- * thread.
+ * store exchanges {@link JoinClaim}s with the other nodes, and {@link JoinPolicy} decides on them. A node that has not
+ * served may have to move to a meeting under another cluster name. Use it for one start, in one thread.
  */
 public final class JoinNegotiation {
     public static final String SUBJECT = "unibus.join";
@@ -43,6 +43,7 @@ public final class JoinNegotiation {
     private static final long STARTING_MILLIS = 30_000;
 
     private final String ownName;
+    private final String configuredCluster;
     private final PeerAddress listen;
     private final DiskRecord disk;
     private final List<PeerAddress> peers;
@@ -50,6 +51,11 @@ public final class JoinNegotiation {
     private final PeerProbes probes;
     private final TimeSource timing;
     private volatile long begun;
+    private boolean hasBegun;
+    /** Whether the results of all probes were seen. Until then, a silent route may lead to a cluster. */
+    private boolean isProbed;
+
+    private List<ProbeResult> probed = List.of();
     private Optional<String> reasonToAwaitQuorum = Optional.empty();
     /** The time at which another node was last heard for the first time, or heard to have joined. */
     private volatile long changed;
@@ -66,12 +72,25 @@ public final class JoinNegotiation {
 
         String serverId();
 
+        String clusterName();
+
+        /** Returns the cluster names of the servers that have lately dialed in and were refused, by their addresses. */
+        Map<String, String> callers();
+
         /** Returns whether the node is being stopped. */
         boolean isOver();
 
         /** Returns the configuration problems that the server has logged, as sentences. */
         List<String> troubles();
     }
+
+    /**
+     * The end of a meeting.
+     *
+     * @param clusterName the cluster name of this node's next server
+     * @param admission empty if that server is for another meeting
+     */
+    public record Result(String clusterName, Optional<ClusterAdmission> admission) {}
 
     /** A condition on the other nodes that must hold before this one joins. It is checked in each round. */
     public interface Precondition {
@@ -87,6 +106,7 @@ public final class JoinNegotiation {
     /**
      * Creates the negotiation. Call {@link #await} to begin.
      *
+     * @param configuredCluster the value of {@code --cluster-name}
      * @param listen the route address of this node's server
      * @param disk the record of the own data directory
      * @param peers the route addresses of all nodes, which may include the own one
@@ -94,12 +114,14 @@ public final class JoinNegotiation {
      */
     public JoinNegotiation(
             String ownName,
+            String configuredCluster,
             PeerAddress listen,
             DiskRecord disk,
             List<PeerAddress> peers,
             boolean newCluster,
             PeerProbes probes) {
         this.ownName = ownName;
+        this.configuredCluster = configuredCluster;
         this.listen = listen;
         this.disk = disk;
         this.peers = peers.stream().filter(peer -> !peer.equals(listen)).toList();
@@ -114,14 +136,17 @@ public final class JoinNegotiation {
     }
 
     /**
-     * Waits until this node's server may join with its store.
+     * Waits until this node's server may join with its store, or must meet the others under another name.
      *
+     * @param limit the time for all meetings together
      * @throws JoinRefusedException when it can never join in the current situation
      * @throws BootstrapException at the time limit, naming what was waited for; or when interrupted, with the flag set
      */
-    public ClusterAdmission await(Meeting meeting, Precondition precondition, Duration limit) {
-        begun = timing.nanoTime().getAsLong();
-        changed = begun;
+    public Result await(Meeting meeting, Precondition precondition, Duration limit) {
+        changed = timing.nanoTime().getAsLong();
+        begun = hasBegun ? begun : changed;
+        hasBegun = true;
+        heard.values().removeIf(one -> !one.claim().hasServed());
         Connection connection = meeting.connection();
         String inbox = connection.createInbox();
         Dispatcher dispatcher = connection.createDispatcher();
@@ -141,20 +166,20 @@ public final class JoinNegotiation {
         }
     }
 
-    private ClusterAdmission talk(Meeting meeting, Precondition precondition, String inbox, Duration limit)
+    private Result talk(Meeting meeting, Precondition precondition, String inbox, Duration limit)
             throws InterruptedException {
         long logged = LOG_AFTER_MILLIS - LOG_EVERY_MILLIS;
         while (!meeting.isOver()) {
             ask(meeting, inbox);
             timing.sleeper().sleep(ROUND_MILLIS);
             JoinPolicy.Decision decision = subjectTo(precondition, decide(meeting));
+            String name = nameToMeetUnder(meeting);
+            if (!name.equals(meeting.clusterName()) && waited() < limit.toMillis()) {
+                log.info("the other nodes are in the cluster {}: meeting them there", name);
+                return new Result(name, Optional.empty());
+            }
             if (decision instanceof JoinPolicy.Decision.Join join) {
-                log.info(
-                        "joining cluster {} after {} ms{}",
-                        join.admission().cluster(),
-                        waited(),
-                        join.admission().mayCreate() ? ", which is new" : "");
-                return join.admission();
+                return admitted(join, meeting.clusterName());
             }
             if (decision instanceof JoinPolicy.Decision.Refuse refuse) {
                 throw new JoinRefusedException(refuse.why(), refuse.diverged());
@@ -169,6 +194,19 @@ public final class JoinNegotiation {
             }
         }
         throw new BootstrapException("the node was stopped before it had joined its cluster", null);
+    }
+
+    private String nameToMeetUnder(Meeting meeting) {
+        return disk.served()
+                ? meeting.clusterName()
+                : ClusterSearch.nameToMeetUnder(configuredCluster, meeting.clusterName(), probed, meeting.callers());
+    }
+
+    private Result admitted(JoinPolicy.Decision.Join join, String meeting) {
+        ClusterAdmission admission = join.admission();
+        String name = join.founds() ? ClusterNames.founded(meeting, admission.cluster()) : meeting;
+        log.info("joining cluster {} after {} ms{}", name, waited(), admission.mayCreate() ? ", which is new" : "");
+        return new Result(name, Optional.of(admission));
     }
 
     private JoinPolicy.Decision subjectTo(Precondition precondition, JoinPolicy.Decision decision) {
@@ -210,7 +248,9 @@ public final class JoinNegotiation {
             return decision;
         }
         List<String> silent = new ArrayList<>();
-        for (ProbeResult result : probes.latest(peers, ROUND_MILLIS)) {
+        isProbed = probes.hasProbed(peers);
+        probed = probes.latest(peers, ROUND_MILLIS);
+        for (ProbeResult result : probed) {
             if (result.serverId().equals(meeting.serverId())) {
                 disks.put(result.peer(), disk.disk());
             }
@@ -234,7 +274,10 @@ public final class JoinNegotiation {
         }
         boolean ownIsListed = disks.containsValue(disk.disk());
         return new JoinPolicy(
-                        ownName, ownIsListed ? peers.size() : peers.size() + 1, newCluster, timing.millisSince(changed))
+                        ownName,
+                        ownIsListed ? peers.size() : peers.size() + 1,
+                        newCluster && isProbed,
+                        timing.millisSince(changed))
                 .decide(disk, fresh().stream().map(Heard::claim).toList(), gone(), silent);
     }
 
@@ -290,8 +333,11 @@ public final class JoinNegotiation {
     }
 
     private JoinClaim claim(String serverId) {
+        Set<String> founders = disk.served()
+                ? Set.of()
+                : JoinPolicy.foundersOf(disk, fresh().stream().map(Heard::claim).toList());
         return new JoinClaim(
-                ownName, serverId, listen.toString(), disk, false, false, Optional.empty(), Set.of(), waited());
+                ownName, serverId, listen.toString(), disk, false, false, Optional.empty(), founders, waited());
     }
 
     private long waited() {

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * would elect one of themselves as leader, and the data of the others would be lost. The same holds for old copies of
  * disks. So a disk that has served joins others that have served, if they do not lack what it has. An old disk leaves
  * the first votes to newer ones. An empty disk joins a cluster that has a quorum without it, or founds a new cluster
- * with nodes that are all empty. Pure functions.
+ * with nodes that are all empty. The disk of a removed node never joins. Pure functions.
  */
 final class JoinPolicy {
     private static final int ID_BYTES = 16;
@@ -32,6 +32,12 @@ final class JoinPolicy {
                     + " it with `unibus snapshot rescue` and import it into a new cluster; if not, start this node"
                     + " with an empty data directory",
             true);
+
+    private static final Decision REMOVED = new Decision.Refuse(
+            "this node was removed from its cluster, so it does not join again with its old data. Nothing was changed."
+                    + " To do: stop it for good (systemctl disable --now unibus); to add this host as a new node, start"
+                    + " it with an empty data directory",
+            false);
 
     private final String ownName;
     private final int configured;
@@ -52,7 +58,12 @@ final class JoinPolicy {
 
     /** The decision for the current situation. */
     sealed interface Decision {
-        record Join(ClusterAdmission admission) implements Decision {}
+        /** @param founds whether no server of the cluster runs yet, so that it needs a name */
+        record Join(ClusterAdmission admission, boolean founds) implements Decision {
+            Join(ClusterAdmission admission) {
+                this(admission, false);
+            }
+        }
 
         /** @param why the reason for waiting, as a sentence */
         record Wait(String why) implements Decision {}
@@ -105,6 +116,9 @@ final class JoinPolicy {
         List<JoinClaim> strangers = heard.stream()
                 .filter(claim -> claim.hasServed() && !claim.isOf(cluster))
                 .toList();
+        if (members.stream().anyMatch(member -> isRemoved(own, member.disk()))) {
+            return REMOVED;
+        }
         int here = members.size() + 1;
         if (!strangers.isEmpty()) {
             String other = names(strangers) + " served another cluster, not that of this node's data directory";
@@ -141,6 +155,12 @@ final class JoinPolicy {
                     false);
         }
         return new Decision.Wait(present + missing(silent));
+    }
+
+    private boolean isRemoved(DiskRecord own, DiskRecord member) {
+        return own.mark().isPresent()
+                && member.mark().isPresent()
+                && own.mark().get().precedesRemoval(ownName, member.mark().get());
     }
 
     /** Returns why a node does not join yet, or at all, although a majority of its cluster would be there. */
@@ -239,12 +259,27 @@ final class JoinPolicy {
                     names(running) + " begun a new cluster, which this node joins once it has a quorum");
         }
         if (silent.isEmpty() || insists()) {
-            Set<String> founders =
-                    heard.stream().map(claim -> claim.disk().disk()).collect(Collectors.toCollection(TreeSet::new));
-            founders.add(own.disk());
-            return new Decision.Join(new ClusterAdmission(idOf(founders), false, founders));
+            return found(foundersOf(own, heard), heard);
         }
         return new Decision.Wait("a new cluster is created once all of its nodes have answered" + missing(silent));
+    }
+
+    /** Founds a cluster once all propose the same founders, since others would give it another name, and stay apart. */
+    private static Decision found(Set<String> founders, Collection<JoinClaim> heard) {
+        List<JoinClaim> differing = heard.stream()
+                .filter(claim -> !claim.founders().equals(founders))
+                .toList();
+        return differing.isEmpty()
+                ? new Decision.Join(new ClusterAdmission(idOf(founders), false, founders), true)
+                : new Decision.Wait("a new cluster is created once all of its nodes hear each other, and "
+                        + names(differing) + " not heard the same nodes as this one");
+    }
+
+    /** Returns the ids of the disks with which a node would found a cluster. */
+    static Set<String> foundersOf(DiskRecord own, Collection<JoinClaim> heard) {
+        return Stream.concat(Stream.of(own), heard.stream().map(JoinClaim::disk))
+                .map(DiskRecord::disk)
+                .collect(Collectors.toSet());
     }
 
     /** Returns whether a new cluster is founded although nodes are missing: those that are there could have objected. */

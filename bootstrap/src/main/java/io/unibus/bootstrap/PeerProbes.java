@@ -88,6 +88,11 @@ public final class PeerProbes implements AutoCloseable {
                 .toList();
     }
 
+    /** Returns whether a probe of each of the peers has ended. */
+    boolean hasProbed(List<PeerAddress> peers) {
+        return results.keySet().containsAll(peers);
+    }
+
     private CompletableFuture<Void> begin(PeerAddress peer) {
         return start(peer).thenAccept(result -> results.put(peer, result));
     }
@@ -154,7 +159,8 @@ public final class PeerProbes implements AutoCloseable {
                     ProbeResult.Status.REACHABLE,
                     JsonValueUtils.readString(info, "server_name", ""),
                     JsonValueUtils.readString(info, "server_id", ""),
-                    JsonValueUtils.readString(info, "cluster", ""));
+                    JsonValueUtils.readString(info, "cluster", ""),
+                    JsonValueUtils.readBoolean(info, "jetstream"));
         } catch (JsonParseException e) {
             return ProbeResult.without(peer, ProbeResult.Status.STRANGER);
         }

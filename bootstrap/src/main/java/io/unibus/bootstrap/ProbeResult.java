@@ -6,8 +6,10 @@ package io.unibus.bootstrap;
  * @param serverName the name of the server there; empty if none greeted
  * @param serverId the id of that server; empty if none greeted
  * @param cluster the cluster name of that server; empty if none greeted
+ * @param hasStore whether that server runs with its store, so that it is a member of that cluster
  */
-public record ProbeResult(PeerAddress peer, Status status, String serverName, String serverId, String cluster) {
+public record ProbeResult(
+        PeerAddress peer, Status status, String serverName, String serverId, String cluster, boolean hasStore) {
     /** The state of the peer, from best to worst. */
     public enum Status {
         /** A server greeted. */
@@ -30,7 +32,7 @@ public record ProbeResult(PeerAddress peer, Status status, String serverName, St
     }
 
     public static ProbeResult without(PeerAddress peer, Status status) {
-        return new ProbeResult(peer, status, "", "", "");
+        return new ProbeResult(peer, status, "", "", "", false);
     }
 
     public String describe() {

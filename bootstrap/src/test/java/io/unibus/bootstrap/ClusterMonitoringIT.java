@@ -203,7 +203,8 @@ class ClusterMonitoringIT {
         PeerAddress peer = cluster.peers().get(0);
         ProbeResult result = probe(peer);
         assertThat(result)
-                .isEqualTo(new ProbeResult(peer, ProbeResult.Status.REACHABLE, "n1", cluster.serverId(0), "test"));
+                .isEqualTo(
+                        new ProbeResult(peer, ProbeResult.Status.REACHABLE, "n1", cluster.serverId(0), "test", true));
         assertThat(probe(cluster.peers().get(1)).status()).isEqualTo(ProbeResult.Status.REFUSED);
 
         cluster.signal(0, "STOP");

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class JoinPolicyTest {
@@ -36,6 +38,23 @@ class JoinPolicyTest {
     private static JoinClaim waits(String name, DiskRecord disk) {
         return new JoinClaim(
                 name, "server-" + name, name + ":6222", disk, false, false, Optional.empty(), Set.of(), 100);
+    }
+
+    /** Returns the claim of an empty node that hears the named nodes, among them itself. */
+    private static JoinClaim proposes(String name, String... founders) {
+        Set<String> disks =
+                Stream.of(founders).map(other -> empty(other).disk()).collect(Collectors.toSet());
+        return new JoinClaim(
+                name, "server-" + name, name + ":6222", empty(name), false, false, Optional.empty(), disks, 100);
+    }
+
+    private static JoinClaim hearsAll(String name) {
+        return proposes(name, "n1", "n2", "n3");
+    }
+
+    private static DiskRecord marked(String name, long revision, String... members) {
+        Set<String> ids = Stream.of(members).map(PeerId::of).collect(Collectors.toSet());
+        return served(name, "x").withMark(new DiskRecord.Mark("_fence." + name, revision, NOW, ids));
     }
 
     private static JoinClaim runs(String name, DiskRecord disk, boolean quorum, String... founders) {
@@ -77,14 +96,43 @@ class JoinPolicyTest {
 
     @Test
     void allFoundersOfANewClusterComeToTheSameId() {
-        ClusterAdmission first =
-                admission(decide(empty("n1"), List.of(waits("n2", empty("n2")), waits("n3", empty("n3"))), NOBODY));
-        ClusterAdmission second = admission(
-                decide("n2", empty("n2"), List.of(waits("n3", empty("n3")), waits("n1", empty("n1"))), NOBODY, 0));
+        ClusterAdmission first = admission(decide(empty("n1"), List.of(hearsAll("n2"), hearsAll("n3")), NOBODY));
+        ClusterAdmission second =
+                admission(decide("n2", empty("n2"), List.of(hearsAll("n3"), hearsAll("n1")), NOBODY, 0));
 
         assertThat(first).isEqualTo(second);
         assertThat(first.mayCreate()).isTrue();
         assertThat(first.cluster()).matches("[0-9a-f]{32}");
+    }
+
+    @Test
+    void noClusterIsFoundedWhileAnotherFounderHearsOtherNodes() {
+        for (JoinClaim other : List.of(proposes("n3", "n1", "n3"), proposes("n3", "n1", "n2", "n3", "n4"))) {
+            assertThat(waitsFor(decide(empty("n1"), List.of(hearsAll("n2"), other), NOBODY)))
+                    .contains("n3 has not heard the same nodes");
+        }
+    }
+
+    @Test
+    void removedNodeDoesNotJoinRunningOrStartingNodes() {
+        DiskRecord witness = marked("n2", 20, "n2", "n3");
+        for (DiskRecord own : List.of(marked("n1", 10, "n1", "n2", "n3"), marked("n1", 10))) {
+            for (JoinClaim claim : List.of(runs("n2", witness, true), waits("n2", witness))) {
+                assertThat(refusal(decide(own, List.of(claim), NOBODY)))
+                        .contains("was removed", "an empty data directory");
+            }
+        }
+    }
+
+    @Test
+    void nodeIsNotTakenForRemovedByThoseWhoKnowLess() {
+        DiskRecord own = marked("n1", 10, "n1", "n2", "n3");
+
+        admission(decide(own, List.of(waits("n2", marked("n2", 5, "n2", "n3"))), NOBODY));
+        admission(decide(own, List.of(waits("n2", marked("n2", 20))), NOBODY));
+        admission(decide(empty("n1"), List.of(runs("n2", marked("n2", 20, "n2", "n3"), true)), NOBODY));
+        DiskRecord notYetAdded = marked("n1", 10, "n2", "n3");
+        admission(decide(notYetAdded, List.of(waits("n2", marked("n2", 20, "n2", "n3"))), NOBODY));
     }
 
     @Test
@@ -160,7 +208,7 @@ class JoinPolicyTest {
     void nodeThatWasNeverReadyDoesNotPreventANewCluster() {
         DiskRecord begun = empty("n1").joined("x");
 
-        assertThat(admission(decide(begun, List.of(waits("n2", empty("n2")), waits("n3", empty("n3"))), NOBODY))
+        assertThat(admission(decide(begun, List.of(hearsAll("n2"), hearsAll("n3")), NOBODY))
                         .mayCreate())
                 .isTrue();
         assertThat(admission(decide(begun, List.of(waits("n2", served("n2", "x"))), List.of("n3 is gone"))))

@@ -14,7 +14,7 @@ class MissingPeersTest {
     }
 
     private static ProbeResult server(String name, String id) {
-        return new ProbeResult(PEER, ProbeResult.Status.REACHABLE, name, id, "other");
+        return new ProbeResult(PEER, ProbeResult.Status.REACHABLE, name, id, "other", true);
     }
 
     @Test

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
@@ -97,14 +98,26 @@ final class ReleaseGuardIT {
         DiskRecord empty = DiskRecordFile.open(own, /* mayHaveServed= */ false).record();
         PeerAddress listen = new PeerAddress("127.0.0.1", 1);
         return new JoinNegotiation(
-                        "n1", listen, empty, List.of(cluster.peers().get(1)), /* newCluster= */ false, probes)
-                .await(new OpenMeeting(connection), ReleaseGuard.listenOn(connection), limit);
+                        "n1", "unibus", listen, empty, List.of(cluster.peers().get(1)), /* newCluster= */ false, probes)
+                .await(new OpenMeeting(connection), ReleaseGuard.listenOn(connection), limit)
+                .admission()
+                .orElseThrow();
     }
 
     private record OpenMeeting(Connection connection) implements JoinNegotiation.Meeting {
         @Override
         public String serverId() {
             return "own";
+        }
+
+        @Override
+        public String clusterName() {
+            return "test";
+        }
+
+        @Override
+        public Map<String, String> callers() {
+            return Map.of();
         }
 
         @Override

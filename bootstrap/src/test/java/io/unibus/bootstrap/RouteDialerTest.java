@@ -130,7 +130,7 @@ final class RouteDialerTest {
         Status status = ports.getOrDefault(peer.host(), Status.REACHABLE);
         return CompletableFuture.completedFuture(
                 status == Status.REACHABLE
-                        ? new ProbeResult(peer, status, peer.host(), "ID", clusterOfOthers)
+                        ? new ProbeResult(peer, status, peer.host(), "ID", clusterOfOthers, true)
                         : ProbeResult.without(peer, status));
     }
 

@@ -19,9 +19,10 @@ final class ReplacementDrillIT {
 
     @Test
     void eachJobRunsOnceThoughStepsAreRepeatedAndTheDeadHostReturns() {
+        scenario.expectError("this node was removed from its cluster");
         try (DrillSite site = new DrillSite(scenario);
                 DrillJobs jobs = new DrillJobs(site)) {
-            // The cluster has a name of its own, as after a restore.
+            // The cluster has a name of its own, which the new host is not told.
             site.form(site.forming()
                     .replacing("systemctl", "echo cluster-name=second >> /etc/unibus/node.properties; systemctl"));
             jobs.begin();
@@ -36,18 +37,14 @@ final class ReplacementDrillIT {
                             () -> assertThatThrownBy(() -> drill.type(REMOVE)).hasMessageContaining("node-not-found"))
                     .twice(SET_UP)
                     .then(START, () -> setUpAgainWithAnEmptyDisk(site.host(4), drill))
-                    .once("Wait until it has all data", "Give the old hosts the new routes")
+                    .once("Give the old hosts the new routes")
                     .run();
             site.awaitHealthy();
             jobs.awaitProgress();
 
             site.host(3).boot();
-            site.host(3).type("await_node");
-            site.host(1).awaitPrinted("unibus check", "nodes_up=4 ");
-            jobs.awaitProgress();
+            site.host(3).awaitPrinted("cat \"$NODE_LOG\"", "this node was removed from its cluster");
             site.host(3).type("systemctl disable --now unibus; touch ../lost");
-            awaitAdviceToRemove(site, jobs);
-            drill.type(REMOVE);
             site.awaitHealthy();
 
             // The queue now needs the new host for its quorum.
@@ -63,7 +60,6 @@ final class ReplacementDrillIT {
 
     /** Makes the mistake that stops a cluster for good if it still counts the dead node. */
     private static void setUpAgainWithAnEmptyDisk(DrillMachine host, Drill drill) {
-        host.type("await_node");
         host.crash();
         host.type("rm -r ../lost /var/lib/unibus");
         drill.type(SET_UP);

@@ -18,7 +18,7 @@ final class WrongClusterIT {
 
     @Test
     void aNodeWithAnotherClusterKeyIsToldSo() {
-        Cluster cluster = readyPair();
+        Cluster cluster = readyPair(scenario.aCluster());
         cluster.node(3)
                 .option("--cluster-key", Cluster.makeKey(scenario, "other.key").toString())
                 .start();
@@ -28,7 +28,7 @@ final class WrongClusterIT {
 
     @Test
     void aNodeOfAnotherClusterNameIsToldSo() {
-        Cluster cluster = readyPair();
+        Cluster cluster = readyPair(scenario.aCluster().with("--cluster-name", "here"));
         cluster.node(3).option("--cluster-name", "elsewhere").start();
         awaitDiagnosis(cluster.node(3), "--cluster-name");
         endUnready(cluster.node(3));
@@ -36,7 +36,7 @@ final class WrongClusterIT {
 
     @Test
     void twoNodesOfOneNameAreToldSo() {
-        Cluster cluster = readyPair();
+        Cluster cluster = readyPair(scenario.aCluster());
         cluster.node(3).option("--name", cluster.node(2).name()).start();
         awaitDiagnosis(cluster.node(3), "--name");
         endUnready(cluster.node(3));
@@ -80,10 +80,10 @@ final class WrongClusterIT {
     /**
      * Starts two of three nodes. They are enough for the third to meet a cluster, although a new cluster waits for it.
      */
-    private Cluster readyPair() {
+    private Cluster readyPair(Cluster.Builder builder) {
         scenario.expectError("nats-server");
         scenario.expectError("ClusterTroubles"); // the diagnosis
-        Cluster cluster = scenario.aCluster().withNodes(3).prepare();
+        Cluster cluster = builder.withNodes(3).prepare();
         cluster.node(1).start();
         cluster.node(2).start();
         return cluster;

@@ -36,6 +36,9 @@ final class ChildOutput {
             "\\S+ - rid:\\d+ - (Error flushing: .*|Route Error 'Stale Connection'|read error: .*|write error: .*"
                     + "|TLS handshake timeout)");
 
+    /** Follows each refusal of a server of another cluster, and adds nothing to it. */
+    private static final String NAME_CONFLICT = "cluster name from remote server conflicts";
+
     private static final Pattern SERVER_ID = Pattern.compile("\\s*ID:\\s+(N[A-Z2-7]{55})");
 
     private final Deque<LogLine> lastLines = new ArrayDeque<>();
@@ -126,7 +129,7 @@ final class ChildOutput {
         if (line.level().toInt() < Level.WARN.toInt()) {
             return line.level();
         }
-        if (line.message().startsWith(PLAIN_WEB_SOCKET)) {
+        if (line.message().startsWith(PLAIN_WEB_SOCKET) || line.message().endsWith(NAME_CONFLICT)) {
             return Level.DEBUG;
         }
         if (ROUTE_BROKE.matcher(line.message()).matches()) {

@@ -44,6 +44,15 @@ public final class NatsServer implements AutoCloseable {
     }
 
     /**
+     * Returns the name of the cluster in which a store was last used; empty for a new store, or that of a server alone.
+     *
+     * @throws NatsServerException when the record of that cannot be read
+     */
+    public static Optional<String> clusterOf(Path store) {
+        return StoreMode.clusterOf(store);
+    }
+
+    /**
      * Locks the directories, ends servers of earlier runs, starts the child, and returns when it is ready. When it
      * throws, everything has been stopped again.
      *

@@ -14,8 +14,20 @@ import java.util.regex.Pattern;
  * @param peer the other server as the line names it: {@code host:port} when this server connected to it, else its host
  *     or its name; empty when no other server is concerned
  * @param advice a sentence that says what is wrong and what to do; it holds no secret
+ * @param clusters the names that differ, for {@link Kind#OTHER_CLUSTER}
  */
-public record ServerTrouble(Kind kind, Optional<String> peer, String advice) {
+public record ServerTrouble(Kind kind, Optional<String> peer, String advice, Optional<Clusters> clusters) {
+    private ServerTrouble(Kind kind, Optional<String> peer, String advice) {
+        this(kind, peer, advice, Optional.empty());
+    }
+
+    /**
+     * The cluster names of two servers that refused each other.
+     *
+     * @param hasDialedIn whether the other server made the connection, so that the peer is its address without a port
+     */
+    public record Clusters(String own, String other, boolean hasDialedIn) {}
+
     /** The kind of problem; each needs another remedy. */
     public enum Kind {
         /** The peer is not started yet, has gone, or cannot be reached. Normal while a cluster starts. */
@@ -94,10 +106,10 @@ public record ServerTrouble(Kind kind, Optional<String> peer, String advice) {
                     found -> unreachable(host(found.group(1)), "the TLS handshake did not end")),
             rule(
                     ROUTE + "Route Error 'Rejecting connection, cluster name \"(.*)\" does not match \"(.*)\"'",
-                    found -> otherCluster(found.group(1), found.group(3), found.group(2))),
+                    found -> otherCluster(found.group(1), new Clusters(found.group(2), found.group(3), false))),
             rule(
                     ROUTE + "Rejecting connection, cluster name \"(.*)\" does not match \"(.*)\"",
-                    found -> otherCluster(host(found.group(1)), found.group(2), found.group(3))),
+                    found -> otherCluster(host(found.group(1)), new Clusters(found.group(3), found.group(2), true))),
             rule(
                     ROUTE + "Remote server has a duplicate name: \"(.*)\"",
                     found -> new ServerTrouble(
@@ -146,13 +158,14 @@ public record ServerTrouble(Kind kind, Optional<String> peer, String advice) {
                 "the server " + peer + " is not connected yet (" + why + "); trying again");
     }
 
-    private static ServerTrouble otherCluster(String peer, String remote, String own) {
+    private static ServerTrouble otherCluster(String peer, Clusters clusters) {
         return new ServerTrouble(
                 Kind.OTHER_CLUSTER,
                 Optional.of(peer),
-                "the server on " + peer + " belongs to the cluster " + remote + ", this one to " + own
-                        + "; if one of them is an old host of a restored cluster, stop it. Otherwise remove the address, or give the"
-                        + " server that is new the cluster name of the other");
+                "the server on " + (clusters.hasDialedIn() ? peer : host(peer)) + " belongs to the cluster "
+                        + clusters.other() + ", this one to " + clusters.own()
+                        + ", so they stay apart; if one of them is an old host of a restored cluster, stop its node for good",
+                Optional.of(clusters));
     }
 
     private static ServerTrouble noQuorum(String what) {

@@ -76,6 +76,11 @@ record StoreMode(Optional<String> cluster) {
                         + " the server an empty directory (this one holds no streams)";
     }
 
+    /** Returns the cluster that is recorded in a store, if any. */
+    static Optional<String> clusterOf(Path store) {
+        return read(store.resolve(FILE_NAME)).flatMap(StoreMode::cluster);
+    }
+
     private static Optional<StoreMode> read(Path file) {
         try {
             String text = Files.readString(file).strip();

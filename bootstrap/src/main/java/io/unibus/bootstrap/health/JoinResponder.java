@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Tells starting nodes what this node has served, so that they know whether their nats-server may join, and tells
  * those with an empty or old disk whether the cluster has a quorum without them. Also records in the data directory
- * how many nodes the cluster has, and a recent write. Thread-safe; started once, closed by whoever started it.
+ * how many nodes the cluster has, and a recent write with the members at that time. Thread-safe; started once, closed by whoever started it.
  */
 public final class JoinResponder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(JoinResponder.class);
@@ -85,6 +85,7 @@ public final class JoinResponder implements AutoCloseable {
 
     private volatile boolean open;
     private long nextMark = timing.nanoTime().getAsLong();
+    private int sizeAtMark;
     private @Nullable Newcomer admitted;
     private @Nullable Long quorumSince;
 
@@ -140,7 +141,7 @@ public final class JoinResponder implements AutoCloseable {
                     .update(record -> topology.size() > 0
                             ? record.withNodes(topology.size(), topology.namesFor(ownName))
                             : record);
-            mark();
+            mark(topology.size());
         }
         if (isAskedByNewcomers()) {
             long begun = timing.nanoTime().getAsLong();
@@ -157,18 +158,31 @@ public final class JoinResponder implements AutoCloseable {
         open = true;
     }
 
-    private void mark() {
-        if (!open || timing.nanoTime().getAsLong() - nextMark < 0) {
+    /** Marks the disk from time to time, and at once when a node was added or removed. */
+    private void mark(int size) {
+        if (!open || (size == sizeAtMark && timing.nanoTime().getAsLong() - nextMark < 0)) {
             return;
         }
-        Optional<DiskRecord.Mark> mark = buckets.mark(clock.instant());
-        long pause = mark.isPresent() ? MARK_EVERY_MILLIS : MARK_AGAIN_MILLIS;
+        sizeAtMark = size;
+        Optional<DiskRecord.Mark> mark = buckets.mark(clock.instant()).map(write -> write.withMembers(members()));
+        long pause =
+                mark.filter(write -> !write.members().isEmpty()).isPresent() ? MARK_EVERY_MILLIS : MARK_AGAIN_MILLIS;
         nextMark = timing.nanoTime().getAsLong() + TimeUnit.MILLISECONDS.toNanos(pause);
         try {
             mark.ifPresent(latest -> disk.get().update(record -> record.withMark(latest)));
         } catch (BootstrapException e) {
             log.warn("{}", e.getMessage());
         }
+    }
+
+    /** Asks the leader for the members. A list from before the mark could lack a new node, which would pass for removed. */
+    private Set<String> members() {
+        return servers.reports().stream()
+                .filter(report -> report.leadsMeta() && report.metaTolerance() >= 0)
+                .filter(leader -> leader.metaMemberIds().size() == leader.metaSize())
+                .map(ServerReport::metaMemberIds)
+                .findFirst()
+                .orElse(Set.of());
     }
 
     /** Returns a sentence if nodes with empty disks are waiting and too few nodes with data are left to admit them. */

@@ -33,6 +33,7 @@ final class ChildConfig {
     private final NodeTls tls;
     private final SecureRandom random;
     private volatile Optional<ClusterAuthority.Leaf> routeCertificate = Optional.empty();
+    private volatile Optional<String> joinedCluster = Optional.empty();
 
     ChildConfig(NodeConfig config, NodeTls tls, SecureRandom random) {
         this.config = config;
@@ -41,10 +42,11 @@ final class ChildConfig {
     }
 
     /** Returns the configuration of a server that has routes, but neither JetStream nor peers. */
-    ServerConfig forMeeting(ClusterKey key) {
+    ServerConfig forMeeting(ClusterKey key, String clusterName) {
         NodeConfig.ClusterConfig cluster = config.cluster()
                 .orElseThrow(() -> new IllegalStateException("a node without a cluster has nobody to meet"));
-        ServerConfig.Builder builder = ServerConfig.builder(config.name()).cluster(clusterOf(key, cluster));
+        ServerConfig.Builder builder =
+                ServerConfig.builder(config.name()).cluster(clusterOf(key, cluster, clusterName));
         BusAccounts.withoutStreams(
                         BusKeys.user(key, BusAccounts.SYS),
                         BusKeys.user(key, BusAccounts.CONTROL),
@@ -55,10 +57,14 @@ final class ChildConfig {
                 .build();
     }
 
+    void join(String clusterName) {
+        joinedCluster = Optional.of(clusterName);
+    }
+
     /** Returns the configuration of the server that serves peers. */
     ServerConfig forService(ClusterKey key, OwnKeys own) {
         ServerConfig.Builder builder = ServerConfig.builder(config.name());
-        config.cluster().ifPresent(cluster -> builder.cluster(clusterOf(key, cluster)));
+        config.cluster().ifPresent(cluster -> builder.cluster(clusterOf(key, cluster, joinedCluster.orElseThrow())));
         clientTls().ifPresent(builder::clientTls);
         BusAccounts.of(own.sys(), own.control(), own.history(), own.peers()).forEach(builder::account);
         return BusAccounts.linkHistories(builder, config.name())
@@ -105,13 +111,13 @@ final class ChildConfig {
         return hosts;
     }
 
-    private ClusterConfig clusterOf(ClusterKey key, NodeConfig.ClusterConfig cluster) {
+    private ClusterConfig clusterOf(ClusterKey key, NodeConfig.ClusterConfig cluster, String name) {
         // The certificate is issued only once, since the probes of other nodes keep its TLS context.
         ClusterAuthority.Leaf leaf = routeCertificate.orElseGet(
                 () -> ClusterAuthority.of(key).issue(config.name(), routeHosts(cluster), random));
         routeCertificate = Optional.of(leaf);
         return new ClusterConfig(
-                cluster.name(),
+                name,
                 cluster.listen(),
                 cluster.others(),
                 Optional.of(new NatsUser.Password(ROUTE_USER, Secret.of(key.deriveText("route password")))),

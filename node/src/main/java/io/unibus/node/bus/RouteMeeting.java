@@ -10,8 +10,8 @@ import io.unibus.node.bus.system.ServerRequests;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * A temporary server without JetStream that has routes to the other nodes, and this node's connections to it.
@@ -21,10 +21,12 @@ public final class RouteMeeting implements JoinNegotiation.Meeting, AutoCloseabl
     private final NatsServer server;
     private final ControlConnection login;
     private final ControlConnection system;
-    private final Supplier<List<String>> troubles;
+    private final String clusterName;
+    private final ClusterTroubles troubles;
     private volatile boolean closed;
 
-    RouteMeeting(NatsServer server, BusKeys user, BusKeys systemUser, Supplier<List<String>> troubles) {
+    RouteMeeting(NatsServer server, String clusterName, BusKeys user, BusKeys systemUser, ClusterTroubles troubles) {
+        this.clusterName = clusterName;
         this.server = server;
         this.login = loginOf(server, user);
         this.system = loginOf(server, systemUser);
@@ -70,10 +72,20 @@ public final class RouteMeeting implements JoinNegotiation.Meeting, AutoCloseabl
         return server.serverId().orElse("");
     }
 
+    @Override
+    public String clusterName() {
+        return clusterName;
+    }
+
+    @Override
+    public Map<String, String> callers() {
+        return troubles.callers();
+    }
+
     /** Returns mistakes in the configuration of the cluster that the server's log reveals, as sentences. */
     @Override
     public List<String> troubles() {
-        return troubles.get();
+        return troubles.present();
     }
 
     @Override

@@ -45,7 +45,8 @@ public enum NodeOption {
             "none: a single node",
             "Address at which the other nodes of the cluster connect to this one; needs --store kv."),
     ROUTES("HOST:PORT,...", "none", "The --cluster addresses of all nodes of the cluster; may include this node."),
-    CLUSTER_NAME("NAME", "unibus", "Name of the cluster, the same on each of its nodes."),
+    CLUSTER_NAME(
+            "NAME", "unibus", "Beginning of the name that a new cluster gives itself. Other nodes learn the name."),
     CLUSTER_KEY("FILE", "DATA/cluster.key", "Secret shared by the nodes of a cluster; a single node creates its own."),
     STORE("sqlite|kv", "sqlite", "Where rooms and users are stored: in one file, or in replicated buckets of the bus."),
     REPLICAS(

@@ -51,6 +51,31 @@ class ClusterTroublesTest {
         assertThat(troubles.present()).isEmpty();
     }
 
+    @Test
+    void oldHostIsReportedOnceWithARemedy() {
+        refuse(51234, "unibus", "unibus-0123456789abcdef");
+        refuse(51236, "unibus", "unibus-0123456789abcdef");
+        say(
+                "10.0.0.2:6222 - rid:9 - Route Error 'Rejecting connection, cluster name \"unibus-0123456789abcdef\" does not match \"unibus\"'");
+        assertThat(troubles.present()).singleElement().asString().contains("10.0.0.2", "stop its node for good");
+    }
+
+    @Test
+    void emptyNodeThatLearnsTheNameIsNoMistake() {
+        refuse(51234, "unibus+new", "second");
+        refuse(51236, "second", "unibus+new");
+        assertThat(troubles.present()).isEmpty();
+        assertThat(troubles.callers()).containsOnlyKeys("10.0.0.2").containsValue("second");
+
+        refuse(51238, "third+new", "second");
+        assertThat(troubles.present()).singleElement().asString().contains("--cluster-name");
+    }
+
+    private void refuse(int port, String theirs, String ours) {
+        say("10.0.0.2:%d - rid:9 - Rejecting connection, cluster name \"%s\" does not match \"%s\""
+                .formatted(port, theirs, ours));
+    }
+
     private void say(String message) {
         troubles.said(new LogLine(Level.ERROR, message));
     }
