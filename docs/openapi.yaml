@@ -1432,8 +1432,8 @@ paths:
       operationId: searchPeers
       tags: [operations]
       summary: Search who is connected to any node
-      description: For this host and admins, like `/status`. Ordered by handle; `q` is looked for in handle, endpoint, node, way and address.
-      security: [{}, { callerByName: [] }]
+      description: For admins, and for clients with the token in `host.token`. Ordered by handle; `q` is looked for in handle, endpoint, node, way and address.
+      security: [{ callerByName: [] }, { hostToken: [] }]
       parameters:
         - $ref: "#/components/parameters/Search"
         - $ref: "#/components/parameters/Offset"
@@ -1457,8 +1457,8 @@ paths:
       operationId: searchRooms
       tags: [operations]
       summary: Search all rooms
-      description: For this host and admins, like `/status`. Ordered by subject; `q` is looked for in subject and id.
-      security: [{}, { callerByName: [] }]
+      description: For admins, and for clients with the token in `host.token`. Ordered by subject; `q` is looked for in subject and id.
+      security: [{ callerByName: [] }, { hostToken: [] }]
       parameters:
         - $ref: "#/components/parameters/Search"
         - $ref: "#/components/parameters/Offset"
@@ -1482,8 +1482,8 @@ paths:
       operationId: searchUsers
       tags: [operations]
       summary: Search all users
-      description: For this host and admins, like `/status`. Ordered by handle; `q` is looked for in handle, endpoint, role and status.
-      security: [{}, { callerByName: [] }]
+      description: For admins, and for clients with the token in `host.token`. Ordered by handle; `q` is looked for in handle, endpoint, role and status.
+      security: [{ callerByName: [] }, { hostToken: [] }]
       parameters:
         - $ref: "#/components/parameters/Search"
         - $ref: "#/components/parameters/Offset"
@@ -1557,8 +1557,8 @@ paths:
       operationId: activity
       tags: [operations]
       summary: The traffic of the node in the last 15 minutes
-      description: For this host and admins, like `/status`.
-      security: [{}, { callerByName: [] }]
+      description: For admins, and for clients with the token in `host.token`.
+      security: [{ callerByName: [] }, { hostToken: [] }]
       responses:
         "200":
           description: The samples since the node's start, or the last 180.
@@ -1579,9 +1579,9 @@ paths:
       tags: [operations]
       summary: The lines of the node's audit log, newest first
       description: |
-        For this host and admins, like `/status`. One request reads at most 4 MiB of the
+        For admins, and for clients with the token in `host.token`. One request reads at most 4 MiB of the
         log, so a page can be short or empty and still have `next`.
-      security: [{}, { callerByName: [] }]
+      security: [{ callerByName: [] }, { hostToken: [] }]
       parameters:
         - name: q
           in: query
@@ -1635,13 +1635,13 @@ paths:
       operationId: safeToStop
       tags: [operations]
       summary: Whether every bucket and history keeps its quorum without a node
-      description: For this host and admins, like `/status`. The servers are asked anew; a replica that is missing or behind does not count.
+      description: For admins, and for clients with the token in `host.token`. The servers are asked anew; a replica that is missing or behind does not count.
       parameters:
         - name: lease
           in: query
           description: With `true`, a yes also keeps the other nodes from beginning a repair for a minute.
           schema: { type: boolean, default: false }
-      security: [{}, { callerByName: [] }]
+      security: [{ callerByName: [] }, { hostToken: [] }]
       responses:
         "200":
           description: The verdict.
@@ -1671,9 +1671,9 @@ paths:
       tags: [operations]
       summary: The state of the node
       description: >-
-        For this host and admins. If the node has an admin listener, as with `--http-names` or `--admin`, only requests to that
-        listener count as those of this host.
-      security: [{}, { callerByName: [] }]
+        For admins, and for clients with the token in `host.token`. Other programs on the node's host get it without names of users,
+        rooms and peers. If the node has an admin listener, as with `--http-names` or `--admin`, they must ask that listener.
+      security: [{}, { callerByName: [] }, { hostToken: [] }]
       responses:
         "200":
           description: The state.
@@ -1693,8 +1693,8 @@ paths:
       operationId: metrics
       tags: [operations]
       summary: The metrics of the node
-      description: For this host and admins, like `/status`, and for clients with the token of `--metrics-token`.
-      security: [{}, { callerByName: [] }, { metricsToken: [] }]
+      description: For those who may read `/status`, and for clients with the token of `--metrics-token`. No label names a user, a room or a peer.
+      security: [{}, { callerByName: [] }, { hostToken: [] }, { metricsToken: [] }]
       responses:
         "200":
           description: The Prometheus text format.
@@ -1714,8 +1714,8 @@ paths:
       operationId: consoleFile
       tags: [operations]
       summary: A file of the console
-      description: A script, style sheet or picture that the page at `/` loads. The names may change with any version. For this host and admins.
-      security: [{}, { callerByName: [] }]
+      description: A script, style sheet or picture of the console. The names may change with any version.
+      security: []
       parameters:
         - { name: file, in: path, required: true, schema: { type: string }, example: main.js }
       responses:
@@ -1729,8 +1729,6 @@ paths:
             image/svg+xml:
               schema: { type: string }
         "400": { $ref: "#/components/responses/MalformedParameter" }
-        "401": { $ref: "#/components/responses/CallerUnknown" }
-        "403": { $ref: "#/components/responses/AdminOnly" }
         "404":
           description: "`no-such-route`: the console has no such file."
           content:
@@ -1741,7 +1739,6 @@ paths:
                   - $ref: "#/components/schemas/Problem"
                   - properties: { code: { enum: [no-such-route] } }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
-        "429": { $ref: "#/components/responses/TooManyRequests" }
         "500": { $ref: "#/components/responses/Failed" }
         "503": { $ref: "#/components/responses/Unavailable" }
 
@@ -1749,20 +1746,17 @@ paths:
     get:
       operationId: console
       tags: [operations]
-      summary: The console
-      description: The state of the node, for a browser. For this host and admins, like `/status`.
-      security: [{}, { callerByName: [] }]
+      summary: How to open the console
+      description: The console itself comes from the command `unibus console`.
+      security: []
       responses:
         "200":
-          description: A page whose scripts ask for the state, and show it.
+          description: A page that names that command.
           content:
             text/html:
               schema: { type: string }
         "400": { $ref: "#/components/responses/MalformedParameter" }
-        "401": { $ref: "#/components/responses/CallerUnknown" }
-        "403": { $ref: "#/components/responses/AdminOnly" }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
-        "429": { $ref: "#/components/responses/TooManyRequests" }
         "500": { $ref: "#/components/responses/Failed" }
         "503": { $ref: "#/components/responses/Unavailable" }
 
@@ -1775,7 +1769,11 @@ components:
       description: |
         With bus-auth `off` this header names the calling endpoint. The node does not verify it, and treats every endpoint that is
         not revoked as an active user. Therefore such a node listens on loopback only, unless it was started with `--insecure`.
-        With `enforce` the header is ignored: each request must be signed per RFC 9421, see `docs/reference/http-api.md`.
+        With `enforce`, the default, the header is ignored: each request must be signed per RFC 9421, see `docs/reference/http-api.md`.
+    hostToken:
+      type: http
+      scheme: bearer
+      description: The token in the file `host.token` of the node's data directory. It changes at each start.
     metricsToken:
       type: http
       scheme: bearer
@@ -2400,6 +2398,11 @@ components:
       required: [ready, checks, node, store, nats, bus_auth, denials]
       properties:
         ready: { type: boolean }
+        names_withheld:
+          type: boolean
+          description: |
+            Present if the caller is no admin, and has not shown the node's token. The answer then lacks `damage`, `histories.not_whole`
+            and the `endpoint` of each denial, and only summarizes the problems that could name a room.
         checks: { $ref: "#/components/schemas/Checks" }
         health: { $ref: "#/components/schemas/Health" }
         disk: { $ref: "#/components/schemas/StatusDisk" }
@@ -2467,7 +2470,7 @@ components:
       type: object
       description: Gathered every 5 seconds, and a second later for each 100 histories with their own stream.
       additionalProperties: false
-      required: [as_of, count, whole, without_quorum, replicating, messages, bytes, max_bytes, not_whole]
+      required: [as_of, count, whole, without_quorum, replicating, messages, bytes, max_bytes]
       properties:
         as_of: { $ref: "#/components/schemas/Time" }
         count: { type: integer, minimum: 0 }

@@ -93,19 +93,19 @@ tests:
             exp_annotations:
               summary: "The shared histories take 85% of their budget"
               description: "At 90 %, new rooms with history are refused. Delete rooms, or raise `--shared-history-max-bytes`."
-  - name: damage names its room, and is still told after its repair
+  - name: damage names its kind, and is still told after its repair
     interval: 1m
     input_series:
-      - series: 'unibus_damaged_replica{job="unibus", instance="a", stream="ROOM_x", state="lost", what="the history of room x"}'
+      - series: 'unibus_damaged_replica{job="unibus", instance="a", state="lost", what="the history"}'
         values: "1 stale"
       - { series: 'unibus_disk_repairs_total{job="unibus", instance="b"}', values: "0 0 1" }
     alert_rule_test:
       - eval_time: 0m
         alertname: UnibusDiskDamaged
         exp_alerts:
-          - exp_labels: { severity: critical, job: unibus, instance: a, what: the history of room x }
+          - exp_labels: { severity: critical, job: unibus, instance: a, what: the history }
             exp_annotations:
-              summary: "The disk of a has damaged the history of room x"
+              summary: "The disk of a has damaged the history"
               description: "Check that disk. `unibus status` says what else to do."
       - eval_time: 2m
         alertname: UnibusDiskDamaged

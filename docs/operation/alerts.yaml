@@ -64,7 +64,7 @@ groups:
           description: "The node log has the last lines of nats-server."
       - alert: UnibusDiskDamaged
         # A repair can end between two scrapes, and its disk still needs a look.
-        expr: max without (stream, state) (unibus_damaged_replica) > 0 or increase(unibus_disk_repairs_total[1h]) > 0
+        expr: max without (state) (unibus_damaged_replica) > 0 or increase(unibus_disk_repairs_total[1h]) > 0
         labels: { severity: critical }
         annotations:
           summary: "The disk of {{ $labels.instance }} has damaged {{ or $labels.what \"data, which was repaired\" }}"

@@ -1,10 +1,11 @@
-// The browser's side of ConsoleBrowserIT. Argument: the URL of a node with 25 rooms, and with alice connected.
+// The browser's side of ConsoleBrowserIT. Arguments: the link to the console, and the URL of its node, which has 25 rooms and alice connected.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { step, withBrowser } from './browser.mjs';
 
-const node = new URL(process.argv[2]).origin;
+const [link, node] = process.argv.slice(2);
+const { origin } = new URL(link);
 const MARKUP = '<img src=x onerror=alert(1)><b>&amp;"';
 
 const cell = (page, name) => page.getByRole('cell', { name }).first().waitFor();
@@ -68,7 +69,7 @@ async function tellsMissingReplicasFromThoseBehind(page) {
 }
 
 async function givesNothingToAnotherOrigin(open) {
-  const server = createServer((_, answer) => answer.setHeader('Content-Type', 'text/html').end(`<iframe src="${node}/"></iframe>`));
+  const server = createServer((_, answer) => answer.setHeader('Content-Type', 'text/html').end(`<iframe src="${origin}/"></iframe>`));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   try {
     const page = await open('about:blank');
@@ -77,7 +78,7 @@ async function givesNothingToAnotherOrigin(open) {
     assert.equal(await page.frames()[1].getByRole('banner').count(), 0);
     for (const path of ['', 'status', 'peers', 'overview/rooms', 'overview/users', 'console/audit', 'console/activity']) {
       await assert.rejects(
-        page.evaluate((url) => fetch(url).then((answer) => answer.text()), `${node}/${path}`),
+        page.evaluate((url) => fetch(url).then((answer) => answer.text()), `${origin}/${path}`),
         /Failed to fetch/,
       );
     }
@@ -113,7 +114,10 @@ function askNow(page) {
 }
 
 await withBrowser(async (open) => {
-  const page = await open(node);
+  await (await open(node)).getByText('Run unibus console, and open the link').waitFor();
+  await (await open(origin)).getByText('Start `unibus console`').first().waitFor();
+  const page = await open(link);
+  await page.getByRole('heading', { name: 'Healthy' }).waitFor();
   const methods = new Set();
   page.on('request', (request) => methods.add(request.method()));
   await showsVerdictAndLists(page);

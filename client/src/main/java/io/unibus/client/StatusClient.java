@@ -14,14 +14,23 @@ public final class StatusClient {
 
     private final NodeHttp http;
 
-    /** @param caller an admin, for a node on another host; empty for one on the same host */
+    /** @param caller an admin; without one, only a node on this host answers, and withholds all names */
     public StatusClient(URI url, Optional<Identity> caller) {
         this(url, caller, Optional.empty());
     }
 
     /** @param tls the trusted certificates; empty for the authorities of the Java platform */
     public StatusClient(URI url, Optional<Identity> caller, Optional<SSLContext> tls) {
-        this.http = new NodeHttp(url, caller.map(RequestSigner::new), tls, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
+        this(new NodeHttp(url, caller.map(RequestSigner::new), tls, CONNECT_TIMEOUT, REQUEST_TIMEOUT));
+    }
+
+    private StatusClient(NodeHttp http) {
+        this.http = http;
+    }
+
+    /** Returns a client that sends this {@code Authorization} header, which shows a token of the node. */
+    public StatusClient authorizedBy(String authorization) {
+        return new StatusClient(http.authorizedBy(authorization));
     }
 
     /** Returns the answer of {@code GET /status}: one JSON object. */
@@ -30,7 +39,7 @@ public final class StatusClient {
     }
 
     /**
-     * Returns the answer of another route for the node's host and admins.
+     * Returns the answer of another route for operators.
      *
      * @param path with its encoded query, such as {@code /peers?q=alice}
      */

@@ -6,7 +6,6 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.From;
 import io.unibus.client.Identity;
 import io.unibus.client.RoomMessage;
-import io.unibus.client.StatusClient;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
@@ -14,7 +13,6 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -135,8 +133,7 @@ final class BackupIT {
     }
 
     private String statusOf(NodeProcess node) {
-        return new String(
-                new StatusClient(node.awaitReady().http(), Optional.empty()).status(), StandardCharsets.UTF_8);
+        return node.getAsOperator("/status").body();
     }
 
     private static void awaitNewBackup(Path directory) {

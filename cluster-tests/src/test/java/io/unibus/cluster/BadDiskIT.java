@@ -46,7 +46,9 @@ final class BadDiskIT {
         assertThat(run(1, data, "verify"))
                 .contains("the history of room notes (" + room + ")", "wrong checksum", "--accept-loss");
         assertThat(run(2, data, "check")).contains("CRITICAL", "damaged");
-        assertThat(Http.get(url, "/metrics").body()).contains("unibus_damaged_replica{state=\"lost\"");
+        assertThat(Http.get(url, "/metrics").body())
+                .contains("unibus_damaged_replica{state=\"lost\",what=\"the history\"} 1.0");
+        assertThat(Http.get(url, "/status").body()).contains("is damaged").doesNotContain("of room", "ROOM_");
         assertThat(run(1, data, "snapshot", "export", file("partial"))).contains("partial: ");
         assertThat(run(0, data, "verify", "--accept-loss")).contains("Accepted loss");
         assertThat(run(0, data, "snapshot", "export", file("complete"))).doesNotContain("partial");

@@ -294,7 +294,7 @@ final class Cluster {
 
     void awaitSafeToStop(ClusterNode node, ClusterNode asked) {
         Retries.value("the others to be able to do without " + node, () -> {
-            Http.Answer answer = Http.get(asked.hostUrl(), "/nodes/" + node.name() + "/safe-to-stop");
+            Http.Answer answer = asked.getAsOperator("/nodes/" + node.name() + "/safe-to-stop");
             if (answer.status() != 200 || !answer.json().strings("reasons").isEmpty()) {
                 throw new SetbackException(answer.toString());
             }

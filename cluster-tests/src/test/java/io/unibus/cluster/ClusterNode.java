@@ -193,11 +193,18 @@ final class ClusterNode {
         return Http.isReady(trust.isPresent() ? hostUrl() : url());
     }
 
+    /** Sends a request with the node's token, as a command on its host does. */
+    Http.Answer getAsOperator(String path) {
+        return Http.getAsOperator(hostUrl(), dataDirectory(), path);
+    }
+
     /** Returns its {@code /status}; empty if it gives none. */
     Optional<JsonObject> status() {
-        return Optional.of(Http.getAllFields(hostUrl(), "/status"))
+        return Optional.of(getAsOperator("/status"))
                 .filter(answer -> answer.status() == 200)
-                .map(Http.Answer::json);
+                .map(Http.Answer::json)
+                .filter(status ->
+                        status.bool("names_withheld").isEmpty()); // a starting node has yet to write its token
     }
 
     /** Returns what the node has written to standard error since its first start. */

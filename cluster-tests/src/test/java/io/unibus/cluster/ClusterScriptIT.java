@@ -135,7 +135,7 @@ final class ClusterScriptIT {
     }
 
     private List<String> reasonsAgainstStopping(int node) {
-        Http.Answer answer = Http.get(url(1), "/nodes/node" + node + "/safe-to-stop");
+        Http.Answer answer = Http.getAsOperator(url(1), data(1), "/nodes/node" + node + "/safe-to-stop");
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
         return answer.json().strings("reasons");
     }

@@ -186,7 +186,7 @@ final class CutShapesIT {
                             .flatMap(status -> status.object("health"))
                             .filter(health -> health.objects("problems").isEmpty())
                             .orElseThrow(() -> new SetbackException(
-                                    Http.get(node.hostUrl(), "/status").toString())));
+                                    node.getAsOperator("/status").toString())));
         }
     }
 

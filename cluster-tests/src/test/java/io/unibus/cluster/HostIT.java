@@ -12,7 +12,6 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,7 +56,7 @@ final class HostIT {
                     assertThat(problem.code()).isEqualTo("store-unavailable");
                     assertThat(problem.detail()).contains("nothing was written");
                 });
-        Await.until("/readyz to say so", HangLimit.DURATION, () -> isNotReadyBecauseFull(url));
+        Await.until("/readyz to say so", HangLimit.DURATION, () -> isNotReadyBecauseFull(node));
         assertThat(rooms(client)).as("reads go on").containsAll(acknowledged);
 
         Files.delete(filler);
@@ -77,11 +76,11 @@ final class HostIT {
         System.out.printf("HostIT: %d rooms acknowledged around a full disk%n", acknowledged.size());
     }
 
-    private static boolean isNotReadyBecauseFull(URI url) {
-        Http.Answer answer = Http.get(url, "/readyz");
+    private static boolean isNotReadyBecauseFull(NodeProcess node) {
+        Http.Answer answer = Http.get(node.awaitReady().http(), "/readyz");
         return answer.status() == 503
                 && answer.body().contains("cannot accept writes")
-                && Http.get(url, "/status").body().contains("the disk is full");
+                && node.getAsOperator("/status").body().contains("the disk is full");
     }
 
     private RoomId createRoom(ControlPlaneClient client) {

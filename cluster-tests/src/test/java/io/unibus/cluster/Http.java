@@ -8,6 +8,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 
 /** Sends plain requests, for routes that the client library does not know. */
@@ -28,9 +30,19 @@ final class Http {
         return send(HttpRequest.newBuilder(node.resolve(path)));
     }
 
-    /** Asks for all fields, which a node of 0.7.0 sends only with this header. */
-    static Answer getAllFields(URI node, String path) {
-        return send(HttpRequest.newBuilder(node.resolve(path)).header(Headers.API_LEVEL, "5"));
+    /** Shows the token in a data directory. A node of 0.7.0 has none, and sends all fields only with the header of the level. */
+    static Answer getAsOperator(URI node, Path dataDirectory, String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(node.resolve(path)).header(Headers.API_LEVEL, "5");
+        try {
+            request.header(
+                    "Authorization",
+                    "Bearer "
+                            + Files.readString(dataDirectory.resolve("host.token"))
+                                    .strip());
+        } catch (IOException e) {
+            // the node is down, or of 0.7.0
+        }
+        return send(request);
     }
 
     private static Answer send(HttpRequest.Builder builder) {

@@ -237,6 +237,11 @@ final class NodeProcess {
         }
     }
 
+    /** Sends a request with the node's token, as a command on its host does. */
+    Http.Answer getAsOperator(String path) {
+        return Http.getAsOperator(awaitReady().http(), dataDirectory, path);
+    }
+
     Path announcementFile() {
         return dataDirectory.resolve("node.json");
     }

@@ -57,6 +57,6 @@ final class PeersIT {
     }
 
     private static JsonObject peersAt(ClusterNode node) {
-        return Http.get(node.url(), "/peers").json();
+        return node.getAsOperator("/peers").json();
     }
 }

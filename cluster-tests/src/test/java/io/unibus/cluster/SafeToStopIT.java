@@ -108,7 +108,7 @@ final class SafeToStopIT {
     }
 
     private static List<String> reasons(ClusterNode asked, ClusterNode stopped) {
-        Http.Answer answer = Http.get(asked.hostUrl(), "/nodes/" + stopped.name() + "/safe-to-stop");
+        Http.Answer answer = asked.getAsOperator("/nodes/" + stopped.name() + "/safe-to-stop");
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
         return answer.json().strings("reasons");
     }

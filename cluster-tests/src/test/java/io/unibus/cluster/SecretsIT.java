@@ -77,6 +77,10 @@ final class SecretsIT {
         secrets.put("cluster key", Files.readString(cluster.key()).strip().replaceFirst(".*:", ""));
         secrets.put("route password", routePassword(cluster.node(1)));
         secrets.put("private key for the routes", routeKey(cluster.node(1)));
+        secrets.put(
+                "host token",
+                Files.readString(cluster.node(1).dataDirectory().resolve("host.token"))
+                        .strip());
         secrets.put("password", PASSWORD);
         secrets.put("token", TOKEN);
         for (Map.Entry<String, String> place : places(cluster).entrySet()) {
@@ -175,7 +179,7 @@ final class SecretsIT {
             assertThat(node.log()).as("the log, which is to be verbose").contains("MSG_PAYLOAD");
             places.put("the log of " + node, node.log());
             for (String path : List.of("/status", "/metrics", "/")) {
-                places.put(path + " of " + node, Http.get(node.url(), path).body());
+                places.put(path + " of " + node, node.getAsOperator(path).body());
             }
         }
         for (Proc process : Proc.touching(scenario.root())) {

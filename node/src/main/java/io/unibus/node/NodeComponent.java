@@ -15,6 +15,7 @@ import io.unibus.node.control.GuestExpiry;
 import io.unibus.node.damage.AffectedRooms;
 import io.unibus.node.damage.DamageKeeper;
 import io.unibus.node.health.HistoryCensus;
+import io.unibus.node.host.HostToken;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.HttpModule;
 import io.unibus.node.http.HttpServer;
@@ -84,6 +85,8 @@ interface NodeComponent {
     ControlPlane controlPlane();
 
     HttpServer httpServer();
+
+    HostToken hostToken();
 
     @Component.Factory
     interface Factory {

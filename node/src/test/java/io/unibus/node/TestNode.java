@@ -2,6 +2,8 @@ package io.unibus.node;
 
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.StatusClient;
+import io.unibus.node.cli.operator.HostNode;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
@@ -82,6 +84,15 @@ public final class TestNode implements AutoCloseable {
 
     public ControlPlaneClient client(Identity identity) {
         return ControlPlaneClient.of(http(), identity);
+    }
+
+    public Path dataDir() {
+        return dataDir;
+    }
+
+    /** Returns a client that shows the node's token, as a command on the host does. */
+    public StatusClient statusClient() {
+        return new HostNode().findRunning(dataDir).orElseThrow().address().statusClient();
     }
 
     /** Adds a user to the allowlist in the store, as a command on the host does, not through the node. */

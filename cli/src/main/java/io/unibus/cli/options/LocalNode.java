@@ -14,7 +14,7 @@ public interface LocalNode {
     /**
      * A node that is ready.
      *
-     * @param address its address, with the trust in exactly its certificates
+     * @param address its address, with the trust in exactly its certificates, and its token
      * @param store the kind of its store
      */
     record Running(NodeAddress address, String store) {}

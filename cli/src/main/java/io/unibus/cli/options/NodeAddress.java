@@ -2,10 +2,12 @@ package io.unibus.cli.options;
 
 import io.unibus.cli.trust.PinnedTrust;
 import io.unibus.cli.trust.TrustedCa;
+import io.unibus.client.StatusClient;
 import io.unibus.client.internal.token.BusAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
@@ -16,8 +18,18 @@ import javax.net.ssl.SSLContext;
  * @param publicUrl the URL for other hosts, or the same as {@code url} if that is not known
  * @param trust verifies the node's certificate; empty for the authorities that Java trusts
  * @param others further nodes of the same cluster, for when that one is down
+ * @param authorization adds the token of a node on this host to a client of {@code url}, if this user may read it
  */
-public record NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust, List<URI> others) {
+public record NodeAddress(
+        URI url,
+        URI publicUrl,
+        Optional<SSLContext> trust,
+        List<URI> others,
+        UnaryOperator<StatusClient> authorization) {
+    public NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust, List<URI> others) {
+        this(url, publicUrl, trust, others, UnaryOperator.identity());
+    }
+
     NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust) {
         this(url, publicUrl, trust, List.of());
     }
@@ -25,6 +37,16 @@ public record NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust, Li
     /** Returns {@link #url} and {@link #others}. */
     public List<URI> urls() {
         return Stream.concat(Stream.of(url), others.stream()).toList();
+    }
+
+    /** Returns a client that has no identity, and shows the node's token if it has one. */
+    public StatusClient statusClient() {
+        return authorization.apply(new StatusClient(url, Optional.empty(), trust));
+    }
+
+    /** Returns this address with the {@code Authorization} header that shows the node's token. */
+    public NodeAddress authorizedBy(String header) {
+        return new NodeAddress(url, publicUrl, trust, others, client -> client.authorizedBy(header));
     }
 
     /**
@@ -43,7 +65,7 @@ public record NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust, Li
     /** Returns this address with the trust of {@code --ca}, if that is given. */
     NodeAddress trusting(CaOption ca) {
         return new NodeAddress(
-                url, publicUrl, ca.file().map(TrustedCa::contextOf).or(() -> trust), others);
+                url, publicUrl, ca.file().map(TrustedCa::contextOf).or(() -> trust), others, authorization);
     }
 
     /** Returns the address of a node on this host, with the trust in exactly the certificates that have these fingerprints. */

@@ -62,9 +62,11 @@ public final class NodeChoice {
     public NodeAddress address() {
         refuseBoth("--url", "--data-dir", "the node to ask");
         URI named = isGiven("--data-dir") ? null : namedUrl();
-        if (named != null) {
-            return announce(addressOf(named), "");
-        }
+        return named != null ? announce(addressOf(named), "") : addressInDirectory();
+    }
+
+    /** Returns the address like {@link #address}, but ignores any URL. */
+    public NodeAddress addressInDirectory() {
         Path directory = directory();
         Optional<LocalNode.Running> running = LocalNode.of(command).findRunning(directory);
         if (running.isPresent()) {
@@ -136,7 +138,7 @@ public final class NodeChoice {
         return address();
     }
 
-    /** Returns the address for a URL; for the loopback URL of the node in the data directory, with its admin listener. */
+    /** Returns the address for a URL; for a loopback URL of the node in the data directory, with its admin listener and token. */
     private NodeAddress addressOf(URI named) {
         NodeAddress given = NodeAddress.of(named, ca);
         if (!BusAddress.isLoopback(named)) {
@@ -148,8 +150,14 @@ public final class NodeChoice {
                     .findRunning(directory())
                     .map(LocalNode.Running::address)
                     .filter(own -> own.publicUrl().toString().equals(base)
-                            && !own.url().equals(own.publicUrl()))
-                    .map(own -> new NodeAddress(own.url(), named, given.trust()))
+                            || own.url().toString().equals(base))
+                    // Without TLS, only the node's own address may get the token: localhost has another.
+                    .map(own -> new NodeAddress(
+                            own.url().getScheme().equals("https") ? named : own.url(),
+                            named,
+                            given.trust(),
+                            List.of(),
+                            own.authorization()))
                     .orElse(given);
         } catch (FatalException e) { // a URL needs no usable data directory
             return given;

@@ -12,10 +12,10 @@ import java.util.Optional;
  * @param problem why the last attempt failed; empty if it succeeded
  */
 public record BackupState(BackupConfig config, Optional<Duration> age, Optional<String> problem) {
-    public void writeFields(JsonWriter json) {
+    public void writeFields(boolean withNames, JsonWriter json) {
         json.field("directory", config.directory().toString());
         json.field("every_seconds", config.every().toSeconds());
         age.ifPresent(known -> json.field("age_seconds", known.toSeconds()));
-        problem.ifPresent(text -> json.field("problem", text));
+        problem.ifPresent(text -> json.field("problem", withNames ? text : "the reason is withheld"));
     }
 }

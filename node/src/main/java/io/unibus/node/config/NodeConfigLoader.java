@@ -382,7 +382,7 @@ public final class NodeConfigLoader {
         HostPort address = hostPort(text);
         if (!LoopbackAddresses.contains(address)) {
             throw new IllegalArgumentException(
-                    "it serves without authentication, so it must be a loopback address, such as 127.0.0.1:9420");
+                    "it serves without TLS, so it must be a loopback address, such as 127.0.0.1:9420");
         }
         return address;
     }

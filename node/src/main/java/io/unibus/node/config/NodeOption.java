@@ -29,8 +29,8 @@ public enum NodeOption {
     ADMIN(
             "HOST:PORT",
             "a free port of 127.0.0.1 with --http-names, or if --http excludes loopback",
-            "Second HTTP address for this host only, on loopback and without TLS: for status, metrics, console and"
-                    + " commands. With it, --http treats no request as local."),
+            "Second HTTP address for this host only, on loopback and without TLS: for status, metrics and"
+                    + " commands. With it, --http shows status and metrics to nobody without a key or token."),
     METRICS_TOKEN(
             "FILE",
             "none",

@@ -108,6 +108,14 @@ public record Health(Verdict verdict, String summary, List<Finding> problems) {
                 : "The cluster works, and the loss of one more node stops it.";
     }
 
+    /** Returns the same verdict, with problems that name no user, room or peer. */
+    public Health withoutNames() {
+        return new Health(
+                verdict,
+                summary,
+                problems.stream().map(Finding::withoutNames).distinct().toList());
+    }
+
     /** Writes the fields of {@code health} in the status. */
     public void writeFields(JsonWriter json) {
         json.field("verdict", verdict.name().toLowerCase(Locale.ROOT).replace('_', '-'));

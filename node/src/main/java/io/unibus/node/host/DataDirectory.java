@@ -381,6 +381,15 @@ public final class DataDirectory implements AutoCloseable {
         return Files.exists(dataDir.resolve(BUCKETS)) && !Files.exists(dataDir.resolve("unibus.db"));
     }
 
+    /** Writes the token of the running node. Call it before {@link #announce}. */
+    public void deposit(HostToken token) {
+        try {
+            token.writeTo(path);
+        } catch (IOException e) {
+            throw unusable(path, e);
+        }
+    }
+
     /** Writes the announcement of the running node atomically. */
     public void announce(RunningNode node) {
         try {
@@ -396,6 +405,7 @@ public final class DataDirectory implements AutoCloseable {
     public void withdrawAnnouncement() {
         try {
             Files.deleteIfExists(announcement(path));
+            HostToken.deleteIn(path);
         } catch (IOException e) {
             throw unusable(path, e);
         }

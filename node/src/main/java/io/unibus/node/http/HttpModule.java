@@ -7,12 +7,14 @@ import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.control.DenialCounter;
+import io.unibus.node.host.HostToken;
 import io.unibus.node.http.bus.BusUpgrade;
 import io.unibus.node.http.bus.SpliceBudget;
 import io.unibus.node.http.routes.ApiRoutes;
 import io.unibus.node.http.routes.HttpMetrics;
 import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.node.tls.NodeTls;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -29,6 +31,12 @@ public final class HttpModule {
     static HttpServer httpServer(NodeConfig config, NodeTls tls, RequestDispatcher dispatcher) {
         return new HttpServer(
                 config.http(), config.httpNames(), config.admin(), tls.serverContext(), dispatcher, HttpLimits.DEFAULT);
+    }
+
+    @Provides
+    @Singleton
+    static HostToken hostToken(SecureRandom random) {
+        return HostToken.generate(random);
     }
 
     @Provides

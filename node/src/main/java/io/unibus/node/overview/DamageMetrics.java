@@ -6,10 +6,13 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.unibus.node.damage.DamagedReplica;
 import io.unibus.node.damage.KnownDamage;
 import io.unibus.node.disk.StoreGuard;
+import io.unibus.node.disk.StreamKinds;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
 
-/** Registers the metrics of damage to this node's disk. */
+/** Registers the metrics of damage to this node's disk. Their labels name no room, since metrics need no key on the host. */
 public final class DamageMetrics {
     private DamageMetrics() {}
 
@@ -17,8 +20,8 @@ public final class DamageMetrics {
         GaugeWithCallback.builder()
                 .name("unibus_damaged_replica")
                 .help(
-                        "1 for each damaged stream on this node's disk, until it is repaired or its loss is accepted; 0 if there is none.")
-                .labelNames("stream", "state", "what")
+                        "Damaged streams on this node's disk, until they are repaired or their loss is accepted; 0 if there is none.")
+                .labelNames("state", "what")
                 .callback(gauge -> callWithEach(node, damage, gauge))
                 .register(registry);
         CounterWithCallback.builder()
@@ -29,14 +32,16 @@ public final class DamageMetrics {
     }
 
     private static void callWithEach(String node, KnownDamage damage, GaugeWithCallback.Callback gauge) {
-        List<DamagedReplica> own = damage.all().stream()
+        Map<List<String>, Long> own = damage.all().stream()
                 .filter(replica -> replica.isOpen() && replica.node().equals(node))
-                .toList();
-        for (DamagedReplica replica : own) {
-            gauge.call(1, replica.stream(), replica.state().name().toLowerCase(Locale.ROOT), replica.subject());
-        }
+                .collect(Collectors.groupingBy(DamageMetrics::labelsOf, Collectors.counting()));
+        own.forEach((labels, count) -> gauge.call(count.doubleValue(), labels.toArray(String[]::new)));
         if (own.isEmpty()) {
-            gauge.call(0, "", "", "");
+            gauge.call(0, "", "");
         }
+    }
+
+    private static List<String> labelsOf(DamagedReplica replica) {
+        return List.of(replica.state().name().toLowerCase(Locale.ROOT), StreamKinds.describe(replica.stream()));
     }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.AuthHandler;
 import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
-import io.unibus.client.StatusClient;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.JsonObject;
@@ -13,7 +12,6 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
 import io.unibus.testsupport.HangLimit;
-import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -52,7 +50,7 @@ final class SoftLoginIT {
                 assertThat(BusClient.isLetIn(node.bus(), login)).isTrue();
             }
             awaitDenials(
-                    node.http(),
+                    node,
                     "- signature-missing 1",
                     alice.endpoint() + " signature-wrong 1",
                     mallory.endpoint() + " user-revoked 1",
@@ -79,14 +77,14 @@ final class SoftLoginIT {
                 member.subscribe(">");
                 unknown.subscribe("team.a");
                 awaitDenials(
-                        node.http(),
+                        node,
                         alice.endpoint() + " subscription-not-allowed 3",
                         stranger.endpoint() + " user-unknown 1");
                 try (BusClient second = BusClient.connect(node.bus(), bob)) {
                     second.subscribe("team.b");
                     second.subscribe("team.*");
                     awaitDenials(
-                            node.http(),
+                            node,
                             alice.endpoint() + " subscription-not-allowed 3",
                             bob.endpoint() + " subscription-not-allowed 1",
                             stranger.endpoint() + " user-unknown 1");
@@ -94,7 +92,7 @@ final class SoftLoginIT {
                             BusClient.connect(node.bus(), carol)) { // the previous check is over when this is counted
                         third.subscribe("team.a");
                         awaitDenials(
-                                node.http(),
+                                node,
                                 alice.endpoint() + " subscription-not-allowed 3",
                                 bob.endpoint() + " subscription-not-allowed 1",
                                 carol.endpoint() + " subscription-not-allowed 1",
@@ -109,12 +107,12 @@ final class SoftLoginIT {
         new Rooms(node.client(owner), owner).create(Optional.of(new Subject(subject)), new RoomPolicy(false));
     }
 
-    private static void awaitDenials(URI http, String... expected) throws InterruptedException {
+    private static void awaitDenials(TestNode node, String... expected) throws InterruptedException {
         long deadline = System.nanoTime() + HangLimit.DURATION.toNanos();
         Set<String> found = new TreeSet<>();
         while (!found.equals(Set.of(expected)) && System.nanoTime() < deadline) {
             found.clear();
-            JsonObject status = JsonObject.parse(new StatusClient(http, Optional.empty()).status());
+            JsonObject status = JsonObject.parse(node.statusClient().status());
             assertThat(status.requiredString("bus_auth")).isEqualTo("soft");
             for (JsonObject denial : status.objects("denials")) {
                 assertThat(denial.requiredString("door")).isEqualTo("bus");

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class HealthTest {
@@ -41,6 +42,20 @@ final class HealthTest {
         assertThat(health(READY, buckets(5, 5, 5), history(5, 5, 5)))
                 .isEqualTo(new Health(
                         Verdict.HEALTHY, "The cluster works, and survives the loss of any one node.", List.of()));
+    }
+
+    @Test
+    void withoutNamesTheVerdictAndTheSeveritiesStay() {
+        List<Finding> named = Stream.of(
+                        Finding.Kind.STORE, Finding.Kind.HISTORIES, Finding.Kind.DAMAGE, Finding.Kind.BACKUP)
+                .map(kind -> Finding.critical(kind, "Room payroll fails.", "Look at payroll."))
+                .toList();
+        Health health =
+                Health.of(READY, Optional.empty(), Optional.empty(), named).withoutNames();
+
+        assertThat(health.verdict()).isEqualTo(Verdict.DEGRADED);
+        assertThat(health.problems()).hasSize(4).allMatch(problem -> problem.severity() == Finding.Severity.CRITICAL);
+        assertThat(health.toString()).doesNotContain("payroll");
     }
 
     @Test

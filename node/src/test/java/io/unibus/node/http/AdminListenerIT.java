@@ -65,12 +65,11 @@ final class AdminListenerIT {
         node.close();
     }
 
-    /** Returns a path for each route that the golden file reserves for this host and admins. */
+    /** Returns a path for each route that the golden file opens to this host. */
     static List<String> hostPaths() throws IOException {
         return Files.readAllLines(Path.of("src/test/resources/io/unibus/node/http/routes/routes.txt")).stream()
-                .filter(route -> route.endsWith(" loopback-or-admin"))
-                .map(route ->
-                        route.split(" ", -1)[1].replace("{node}", "node-1").replace("{file}", "main.js"))
+                .filter(route -> route.endsWith(" loopback-or-operator"))
+                .map(route -> route.split(" ", -1)[1])
                 .toList();
     }
 
@@ -81,7 +80,7 @@ final class AdminListenerIT {
             RawConnection.Response refused = get(node.http(), path, "Host: " + host);
 
             assertThat(refused.status()).as(host).isEqualTo(401);
-            assertThat(refused.body()).contains("signature-missing", "admin listener", "--data-dir");
+            assertThat(refused.body()).contains("signature-missing", "On the node's host");
         }
         assertThatThrownBy(() -> node.client(member).request("GET", path, new byte[0]))
                 .isInstanceOfSatisfying(
@@ -115,10 +114,12 @@ final class AdminListenerIT {
     }
 
     @Test
-    void commandWithTheUrlOfItsOwnNodeFindsTheAdminListener() {
-        CommandRun run = CommandRun.of("status --url " + node.http() + " --data-dir " + data);
+    void commandWithAUrlOfItsOwnNodeFindsTheAdminListenerAndTheToken() {
+        for (URI url : List.of(node.http(), adminListener)) {
+            CommandRun run = CommandRun.of("peers --url " + url + " --data-dir " + data);
 
-        assertThat(run.exitCode()).as(run.err()).isZero();
+            assertThat(run.exitCode()).as(run.err()).isZero();
+        }
     }
 
     @Test
@@ -137,8 +138,7 @@ final class AdminListenerIT {
     @Test
     void adminAddressAloneClosesThePublicPortInAnyMode() throws IOException {
         try (TestNode open = TestNode.start(directory.resolve("open"), Map.of(NodeOption.ADMIN, "127.0.0.1:0"))) {
-            assertThat(get(open.http(), "/overview/users", "Host: localhost").status())
-                    .isEqualTo(401);
+            assertThat(get(open.http(), "/status", "Host: localhost").status()).isEqualTo(401);
         }
     }
 

@@ -16,6 +16,7 @@ import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.control.InvitationKey;
 import io.unibus.node.control.SignedRoom;
+import io.unibus.node.host.HostToken;
 import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
@@ -330,7 +331,16 @@ final class AnswerFieldsIT {
             call(200, "GET /console/audit?limit=5", "");
             call(404, "DELETE /nodes/{node}", "", "absent");
             call(200, "GET /nodes/{node}/safe-to-stop", "", "node-1");
-            call(enforcing.http(), 200, "GET /status", "");
+            call(enforcing.http(), 200, "GET /status", ""); // unsigned, and so without names
+            send(
+                    HttpRequest.newBuilder(enforcing.http().resolve("/status"))
+                            .header(
+                                    "Authorization",
+                                    HostToken.findIn(enforcing.dataDir())
+                                            .orElseThrow()
+                                            .authorization()),
+                    200,
+                    "GET /status");
             call(URI.create(unready.url()), 503, "GET /readyz", "");
         }
 
@@ -342,12 +352,16 @@ final class AnswerFieldsIT {
             String[] methodAndPath =
                     route.replaceAll("\\{[a-z]+}", "%s").formatted(parameters).split(" ", 2);
             HttpRequest.Builder request = HttpRequest.newBuilder(node.resolve(methodAndPath[1]))
-                    .timeout(HangLimit.DURATION)
                     .method(methodAndPath[0], BodyPublishers.ofString(body))
                     .header("Accept", "application/x-ndjson, */*")
                     .header(Headers.ENDPOINT, ADMIN.nkey());
-            HttpResponse<String> answer =
-                    http.sendAsync(request.build(), BodyHandlers.ofString()).join();
+            send(request, status, route);
+        }
+
+        private void send(HttpRequest.Builder request, int status, String route) {
+            HttpResponse<String> answer = http.sendAsync(
+                            request.timeout(HangLimit.DURATION).build(), BodyHandlers.ofString())
+                    .join();
             assertThat(answer.statusCode())
                     .as(route + " answered " + answer.body())
                     .isEqualTo(status);

@@ -407,7 +407,7 @@ class NodeIT {
                 .isPresent();
         assertThat(send("", "GET", "/status", "").json().requiredBoolean("ready"))
                 .isTrue();
-        assertThat(send("", "GET", "/", "").answer().body()).contains("console/page/main.js");
+        assertThat(send("", "GET", "/", "").answer().body()).contains("<code>unibus console</code>");
     }
 
     @Test

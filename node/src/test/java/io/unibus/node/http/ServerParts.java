@@ -23,8 +23,10 @@ import io.unibus.node.damage.KnownDamage;
 import io.unibus.node.health.HealthCheck;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.health.StopCheck;
+import io.unibus.node.host.HostToken;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.auth.CallerAuthenticator;
+import io.unibus.node.http.auth.OperatorGate;
 import io.unibus.node.http.bus.BusUpgrade;
 import io.unibus.node.http.bus.SpliceBudget;
 import io.unibus.node.http.routes.ApiRoutes;
@@ -170,11 +172,13 @@ public final class ServerParts {
                 damage,
                 Optional.empty());
         UsageReader usage = new UsageReader(census, bus, shared);
+        CallerAuthenticator callers = new CallerAuthenticator(control, denials, config, nodeClock, System::nanoTime);
         this.routes = new ApiRoutes(
                 control,
                 new InvitationControl(control, store, clock),
                 new InvitationRedeemer(store, clock, System::nanoTime, busAuth, auditLog, endpoints -> {}),
-                new CallerAuthenticator(control, denials, config, nodeClock, System::nanoTime),
+                callers,
+                new OperatorGate(callers, HostToken.generate(random), config),
                 new RecentRoutes(
                         config,
                         new ActivityRecorder(bus, metrics.totals(), denials, busAuth, clock, System::nanoTime),

@@ -7,7 +7,6 @@ import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
-import io.unibus.client.StatusClient;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
@@ -151,11 +150,11 @@ final class OverviewIT {
     }
 
     private static String text(String path) {
-        return new String(new StatusClient(node.http(), Optional.empty()).get(path), StandardCharsets.UTF_8);
+        return new String(node.statusClient().get(path), StandardCharsets.UTF_8);
     }
 
     private static String run(String words) {
-        CommandRun run = CommandRun.of(words + " --url " + node.http());
+        CommandRun run = CommandRun.of(words + " --data-dir " + node.dataDir());
         assertThat(run.exitCode()).as(run.err()).isZero();
         return run.out();
     }

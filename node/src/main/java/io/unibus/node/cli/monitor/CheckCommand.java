@@ -3,12 +3,10 @@ package io.unibus.node.cli.monitor;
 import io.unibus.cli.options.AdminOptions;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.BaseCommand;
-import io.unibus.cli.options.NodeAddress;
 import io.unibus.cli.options.Peer;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.ProblemException;
-import io.unibus.client.StatusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.token.TokenText;
@@ -94,8 +92,7 @@ public final class CheckCommand extends BaseCommand implements Callable<Integer>
         if (admin.isPresent()) {
             return admin.get().controlOfGivenNodes().request("GET", "/status", new byte[0]);
         }
-        NodeAddress node = options.node().address();
-        return new StatusClient(node.url(), Optional.empty(), node.trust()).status();
+        return options.node().address().statusClient().status();
     }
 
     private static CheckResult resultOf(byte[] answer) {

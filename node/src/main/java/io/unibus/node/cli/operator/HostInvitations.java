@@ -5,7 +5,6 @@ import io.unibus.cli.options.NodeAddress;
 import io.unibus.cli.options.NodeChoice;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
-import io.unibus.client.StatusClient;
 import io.unibus.client.internal.invitation.InvitationStates;
 import io.unibus.client.internal.token.BusAddress;
 import io.unibus.client.internal.token.InvitationToken;
@@ -86,7 +85,7 @@ public final class HostInvitations implements LocalInvitations {
     }
 
     private static List<URI> listedBy(NodeAddress own) {
-        byte[] status = new StatusClient(own.url(), Optional.empty(), own.trust()).status();
+        byte[] status = own.statusClient().status();
         return JsonObject.parseAnswer(status).strings("urls").stream()
                 .map(URI::create)
                 .toList();

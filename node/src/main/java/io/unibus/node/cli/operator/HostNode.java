@@ -3,6 +3,7 @@ package io.unibus.node.cli.operator;
 import io.unibus.cli.options.LocalNode;
 import io.unibus.cli.options.NodeAddress;
 import io.unibus.node.host.DataDirectory;
+import io.unibus.node.host.HostToken;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -10,9 +11,14 @@ import java.util.Optional;
 public final class HostNode implements LocalNode {
     @Override
     public Optional<Running> findRunning(Path dataDir) {
-        return DataDirectory.findRunning(dataDir)
-                .map(node ->
-                        new Running(NodeAddress.ofHost(node.http(), node.admin(), node.certificates()), node.store()));
+        Optional<HostToken> token = HostToken.findIn(dataDir);
+        return DataDirectory.findRunning(dataDir).map(node -> new Running(addressOf(node, token), node.store()));
+    }
+
+    /** Returns the address of a node, with its token if it has one. */
+    public static NodeAddress addressOf(DataDirectory.RunningNode node, Optional<HostToken> token) {
+        NodeAddress address = NodeAddress.ofHost(node.http(), node.admin(), node.certificates());
+        return token.map(HostToken::authorization).map(address::authorizedBy).orElse(address);
     }
 
     @Override

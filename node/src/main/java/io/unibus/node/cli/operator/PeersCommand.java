@@ -2,19 +2,16 @@ package io.unibus.node.cli.operator;
 
 import io.unibus.cli.options.AdminOptions;
 import io.unibus.cli.options.BaseCommand;
-import io.unibus.cli.options.NodeAddress;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TableWidth;
 import io.unibus.cli.terminal.TextTable;
-import io.unibus.client.StatusClient;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,10 +64,8 @@ public final class PeersCommand extends BaseCommand implements Callable<Integer>
     private byte[] ask(String path) {
         return options.named()
                 .map(admin -> admin.controlOfGivenNodes().request("GET", path, new byte[0]))
-                .orElseGet(() -> {
-                    NodeAddress node = options.node().addressPreferringUrl();
-                    return new StatusClient(node.url(), Optional.empty(), node.trust()).get(path);
-                });
+                .orElseGet(() ->
+                        options.node().addressPreferringUrl().statusClient().get(path));
     }
 
     private void printTable(List<JsonObject> peers) {

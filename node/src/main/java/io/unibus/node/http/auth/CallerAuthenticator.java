@@ -16,7 +16,6 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Headers;
 import io.unibus.protocol.MalformedException;
 import io.unibus.store.Outcome;
-import io.unibus.store.Rejection;
 import io.unibus.streams.keeper.NodeClock;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -41,10 +40,6 @@ public final class CallerAuthenticator {
             429,
             "too-many-requests",
             "Too many requests from this address in the name of this endpoint had no valid signature: wait a minute.");
-
-    private static final String USE_ADMIN_LISTENER =
-            "On the node's host, use its admin listener (--admin) instead of this"
-                    + " port: commands find it with --data-dir, and its URL is in the node's log and in node.json.";
 
     private final ControlPlane controlPlane;
     private final DenialCounter denials;
@@ -106,29 +101,6 @@ public final class CallerAuthenticator {
             }
         }
         return new Joiner(endpointInHeader(request), AdmittedCaller.Proof.NONE, request.source());
-    }
-
-    /**
-     * Requires that a request comes from this host or from an admin.
-     *
-     * @throws ProblemException 401, 403 or 429 when it does not
-     */
-    public void requireLoopbackOrAdmin(RouteRequest request) {
-        if (!request.isFromHost() && !identifyOperator(request).isAdmin()) {
-            throw new ProblemException(ProblemMapper.of(new Rejection.AdminOnly()));
-        }
-    }
-
-    /** Returns the caller like {@link #identify}, and tells one that may be on this host where it needs no identity. */
-    private AdmittedCaller identifyOperator(RouteRequest request) {
-        try {
-            return identify(request);
-        } catch (ProblemException e) {
-            if (e.problem().status() == 401 && request.looksLocal()) {
-                throw new ProblemException(e.problem().withAdvice(USE_ADMIN_LISTENER));
-            }
-            throw e;
-        }
     }
 
     private AdmittedCaller identifyBySignature(RouteRequest request, SignatureVerifier verifier) {

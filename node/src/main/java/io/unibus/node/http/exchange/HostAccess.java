@@ -5,8 +5,7 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
 
 /**
- * Marks the requests of the one listener that serves this host without authentication. A request itself cannot prove that
- * it is local: one through a TCP forwarder, such as {@code ssh -R}, comes from loopback with the fields that its client chose.
+ * Marks the requests of the one listener that shows this host the status and the metrics, without names.
  */
 public final class HostAccess implements HttpHandler {
     private static final AttachmentKey<HostAccess> MARK = AttachmentKey.create(HostAccess.class);

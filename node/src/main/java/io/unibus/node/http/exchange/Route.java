@@ -28,7 +28,10 @@ public record Route(String method, String template, Access access, Execution exe
         USER,
         /** Whoever proves to be an endpoint, on the allowlist or not. */
         JOINER,
-        LOOPBACK_OR_ADMIN
+        /** An admin, or whoever shows the token in the data directory. */
+        OPERATOR,
+        /** An operator, and for an answer without names any program on this host. */
+        LOOPBACK_OR_OPERATOR
     }
 
     public interface Handler {

@@ -8,10 +8,9 @@ import io.unibus.node.control.InvitationRedeemer;
 import io.unibus.node.control.Joiner;
 import io.unibus.node.health.StopVerdict;
 import io.unibus.node.http.auth.CallerAuthenticator;
+import io.unibus.node.http.auth.OperatorGate;
 import io.unibus.node.http.bus.BusUpgrade;
 import io.unibus.node.http.exchange.HttpAnswer;
-import io.unibus.node.http.exchange.Problem;
-import io.unibus.node.http.exchange.ProblemException;
 import io.unibus.node.http.exchange.ProblemMapper;
 import io.unibus.node.http.exchange.Route;
 import io.unibus.node.http.exchange.RouteRequest;
@@ -75,6 +74,7 @@ public final class ApiRoutes {
     private final FileRoutes files;
     private final ListAnswers lists = new ListAnswers();
     private final CallerAuthenticator callers;
+    private final OperatorGate operators;
     private final RecentRoutes recent;
     private final OverviewRoutes overview;
     private final NodeDirectory nodes;
@@ -86,6 +86,7 @@ public final class ApiRoutes {
             InvitationControl invitations,
             InvitationRedeemer redeemer,
             CallerAuthenticator callers,
+            OperatorGate operators,
             RecentRoutes recent,
             NodeDirectory nodes,
             OverviewRoutes overview,
@@ -101,6 +102,7 @@ public final class ApiRoutes {
         this.queues = new QueueRoutes(control);
         this.files = new FileRoutes(control, files);
         this.callers = callers;
+        this.operators = operators;
         this.operations = operations;
     }
 
@@ -221,23 +223,28 @@ public final class ApiRoutes {
                 new Route("GET", "/livez", Route.Access.ANYONE, Route.Execution.IO, operations::livez),
                 new Route("GET", "/readyz", Route.Access.ANYONE, operations::readyz),
                 new Route("GET", "/openapi.yaml", Route.Access.ANYONE, operations::openApi),
-                loopbackOrAdmin("/console/activity", recent::activity),
-                loopbackOrAdmin("/console/audit", recent::audit),
-                loopbackOrAdmin("/peers", overview::peers),
-                loopbackOrAdmin("/overview/rooms", overview::rooms),
-                loopbackOrAdmin("/overview/users", overview::users),
-                loopbackOrAdmin(
+                operator("/console/activity", recent::activity),
+                operator("/console/audit", recent::audit),
+                operator("/peers", overview::peers),
+                operator("/overview/rooms", overview::rooms),
+                operator("/overview/users", overview::users),
+                operator(
                         "/nodes/{node}/safe-to-stop",
                         request -> answer(ok(operations.safeToStop(request), StopVerdict::writeFields))),
-                loopbackOrAdmin("/status", request -> operations.status(nodes.nodes())),
-                new Route("GET", "/metrics", Route.Access.LOOPBACK_OR_ADMIN, request -> {
-                    if (!operations.showsMetricsToken(request)) {
-                        requireLoopbackOrAdminWithoutToken(request);
-                    }
+                new Route("GET", "/status", Route.Access.LOOPBACK_OR_OPERATOR, request -> {
+                    boolean withNames = operators.admitToStatus(request);
+                    return operations.status(nodes.nodes(), withNames);
+                }),
+                new Route("GET", "/metrics", Route.Access.LOOPBACK_OR_OPERATOR, request -> {
+                    operators.admitToMetrics(request);
                     return operations.metrics(request);
                 }),
-                loopbackOrAdmin("/console/page/{file}", request -> ConsoleFiles.file(request.file())),
-                loopbackOrAdmin("/", request -> ConsoleFiles.page()));
+                new Route(
+                        "GET",
+                        "/console/page/{file}",
+                        Route.Access.ANYONE,
+                        request -> ConsoleFiles.file(request.file())),
+                new Route("GET", "/", Route.Access.ANYONE, request -> ConsoleFiles.signpost()));
     }
 
     private Outcome<HttpAnswer> rooms(AdmittedCaller caller, RouteRequest request) {
@@ -320,20 +327,6 @@ public final class ApiRoutes {
                 RedeemAnswer::writeFields));
     }
 
-    /** Refuses like {@code requireLoopbackOrAdmin}, but names the token too when a signature is missing: scrapers cannot sign. */
-    private void requireLoopbackOrAdminWithoutToken(RouteRequest request) {
-        try {
-            callers.requireLoopbackOrAdmin(request);
-        } catch (ProblemException e) {
-            Problem problem = e.problem();
-            if (problem.status() != 401) {
-                throw e;
-            }
-            throw new ProblemException(problem.withAdvice(
-                    "Or send the token from the file of --metrics-token, as Authorization: Bearer TOKEN."));
-        }
-    }
-
     private Route user(String method, String template, Route.UserHandler handler) {
         return new Route(
                 method,
@@ -352,9 +345,9 @@ public final class ApiRoutes {
         });
     }
 
-    private Route loopbackOrAdmin(String template, Route.Handler handler) {
-        return new Route("GET", template, Route.Access.LOOPBACK_OR_ADMIN, request -> {
-            callers.requireLoopbackOrAdmin(request);
+    private Route operator(String template, Route.Handler handler) {
+        return new Route("GET", template, Route.Access.OPERATOR, request -> {
+            operators.requireOperator(request);
             return handler.answer(request);
         });
     }

@@ -42,8 +42,9 @@ public final class ConsoleFiles {
                 : Optional.empty();
     }
 
-    static HttpAnswer page() {
-        return find("/").orElseThrow();
+    /** Returns the page that a node serves in place of the console, which says how to open that. */
+    static HttpAnswer signpost() {
+        return read("signpost.html", "text/html").orElseThrow();
     }
 
     static HttpAnswer file(String name) {

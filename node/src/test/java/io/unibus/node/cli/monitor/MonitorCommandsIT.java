@@ -2,6 +2,7 @@ package io.unibus.node.cli.monitor;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.cli.options.NodeAddress;
 import io.unibus.cli.options.Peer;
@@ -137,8 +138,9 @@ class MonitorCommandsIT {
         try (Console console = new Console(URI.create(faulty.url()))) {
             String key = console.logIn();
             HttpResponse<byte[]> page = console.get("/", key);
-            assertThat(page.body())
-                    .isEqualTo(send("GET", node.http() + "/", "Accept", "*/*").body());
+            assertThat(new String(page.body(), UTF_8))
+                    .contains("console/page/main.js")
+                    .doesNotContain("<script>");
             assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
                     .contains("script-src 'self'");
             assertThat(console.get("/status", key).headers().firstValue("Content-Type"))
@@ -178,6 +180,21 @@ class MonitorCommandsIT {
     }
 
     @Test
+    void consoleOnTheHostNeedsNoAdminAndFollowsARestart(@TempDir Path data) {
+        HostReader reader = new HostReader(data);
+        for (int start = 0; start < 2; start++) {
+            try (TestNode empty = TestNode.start(data, Map.of(NodeOption.BUS_AUTH, "enforce"))) {
+                assertThat(JsonObject.parseAnswer(reader.get("/overview/users")).objects("users"))
+                        .isEmpty();
+                assertThat(new String(reader.get("/status"), UTF_8))
+                        .contains(empty.http().toString());
+            }
+            assertThatThrownBy(() -> reader.get("/status")).hasMessageContaining("no node runs");
+        }
+        assertThat(CommandRun.of("console --data-dir " + directory).err()).contains("no node runs in");
+    }
+
+    @Test
     void linkOfTheConsoleAdmitsOneBrowser() throws Exception {
         BrowserScript script = BrowserScript.install(Path.of("src/test/browser/console-link.mjs"));
         try (Console console = new Console(node.http())) {
@@ -213,7 +230,7 @@ class MonitorCommandsIT {
         Console(URI url) throws IOException {
             NodeAddress address = new NodeAddress(url, url, Optional.empty(), List.of());
             Peer admin = new Peer(alice, Optional.empty(), address, () -> directory);
-            server = serve(new ConsoleProxy(new AdminReader(admin), link));
+            server = serve(new ConsoleProxy(new AdminReader(admin)::get, link));
         }
 
         String token() {

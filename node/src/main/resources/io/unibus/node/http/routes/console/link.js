@@ -1,4 +1,4 @@
-// Trades the token in the link of `unibus console` for the key that its requests need. A node itself asks for neither.
+// Trades the token in the link of `unibus console` for the key that its requests need.
 
 const KEY = 'unibus-console-key';
 

@@ -10,15 +10,14 @@ export const NO_QUORUM = 'quorum-unconfirmed';
 
 /**
  * @template T
- * @param {string} path relative, because `unibus console` or a proxy may serve the page
+ * @param {string} path
  * @param {AbortSignal} cancelled
  * @returns {Promise<{answer: T} | {failure: Failure}>}
  */
 async function get(path, cancelled) {
   try {
     const signal = AbortSignal.any([cancelled, AbortSignal.timeout(LIMIT_SECONDS * 1000)]);
-    // A proxy may pass the request to a node of 0.7.0, which sends all fields only with this header.
-    const response = await fetch(path, { signal, headers: { 'Unibus-Api-Level': '5', ...(await credentials()) } });
+    const response = await fetch(path, { signal, headers: await credentials() });
     if (response.ok) {
       return { answer: await response.json() };
     }

@@ -1,8 +1,11 @@
-package io.unibus.node.http.routes;
+package io.unibus.node.cli.monitor;
 
 import io.unibus.client.BrowserScript;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
+import io.unibus.gateway.loopback.LoopbackAddress;
+import io.unibus.gateway.loopback.LoopbackServer;
+import io.unibus.gateway.loopback.OneTimeLink;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.CreateRoomRequest;
@@ -23,16 +26,22 @@ class ConsoleBrowserIT {
         Identity alice = Identity.generate(new SecureRandom());
         try (TestNode node = TestNode.start(directory.resolve("data"), Map.of(NodeOption.BUS_AUTH, "enforce"))) {
             node.addUser(alice, "alice", UserRole.ADMIN);
-            try (UnibusClient client = UnibusClient.builder(node.http())
-                    .identity(alice)
-                    .stateless()
-                    .connect()) {
+            OneTimeLink link = new OneTimeLink("unibus console");
+            try (LoopbackServer console = LoopbackServer.start(
+                            LoopbackAddress.parse("127.0.0.1:0"),
+                            LoopbackServer.Limits.ofBody(0),
+                            exchange -> {},
+                            new ConsoleProxy(new HostReader(node.dataDir())::get, link));
+                    UnibusClient client = UnibusClient.builder(node.http())
+                            .identity(alice)
+                            .stateless()
+                            .connect()) {
                 for (int number = 0; number < 25; number++) {
                     createRoom(client, "team.%02d".formatted(number));
                 }
                 script.on("create a room", () -> createRoom(client, "team.00-new"))
                         .on("stop the node", node::close)
-                        .run(node.http().toString());
+                        .run(link.to(console.url()), node.http().toString());
             }
         }
     }
