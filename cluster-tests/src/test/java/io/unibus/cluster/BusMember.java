@@ -48,6 +48,11 @@ final class BusMember implements AutoCloseable {
         return begin(persistent(optionsOf(url, identity)));
     }
 
+    /** Begins to log in to one server under a connection name. */
+    static BusMember named(String url, Identity identity, String name) {
+        return begin(persistent(optionsOf(url, identity).connectionName(name)));
+    }
+
     /** Begins to log in to one of several servers, with the defaults of jnats for when and how often it tries. */
     static BusMember withDefaults(List<String> urls, Identity identity) {
         return begin(optionsOf(String.join(",", urls), identity));

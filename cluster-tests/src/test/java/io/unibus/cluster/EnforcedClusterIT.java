@@ -9,10 +9,12 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.RawWebSocket;
 import io.unibus.client.Rooms;
 import io.unibus.protocol.AddUserRequest;
+import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomHint;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.User;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -410,6 +413,34 @@ final class EnforcedClusterIT {
         cluster.start();
         cluster.awaitReady();
         awaitConnected(newcomers);
+    }
+
+    /** To the node that is left, a firewall that rejects its connections looks the same. */
+    @Test
+    void withoutAMajorityOnlyPlainClientsAreDisconnected() {
+        useSharedCluster();
+        Identity user = newUser(1);
+        BusMember plain = begin(1, user);
+        BusMember advised = BusMember.named(cluster.node(1).nats(), user, RoomHint.CLIENT_NAME);
+        opened.add(advised);
+        awaitConnected(List.of(plain, advised));
+        AtomicInteger advice = new AtomicInteger();
+        advised.onMessage(BusSubjects.hints(user.endpoint()), hint -> {
+            if (hint.hasHeaders()
+                    && RoomHint.NO_MAJORITY.equals(hint.getHeaders().getFirst(RoomHint.HEADER))) {
+                advice.incrementAndGet();
+            }
+        });
+
+        cluster.node(2).killHost();
+        cluster.node(3).killHost();
+
+        Await.until("the repeated advice to move", HangLimit.DURATION, () -> advice.get() > 1);
+        assertThat(plain.isConnected()).isFalse();
+        assertThat(advised.losses()).isZero();
+        cluster.start();
+        cluster.awaitReady();
+        awaitConnected(List.of(plain));
     }
 
     @Test

@@ -13,6 +13,9 @@ public final class RoomHint {
     /** The value by which a node says that it has no routes to a majority, so that the client looks for a node that is ready. */
     public static final String NO_MAJORITY = "no-majority";
 
+    /** The connection name of the clients that act on {@link #NO_MAJORITY}. A node without a majority disconnects all others. */
+    public static final String CLIENT_NAME = "unibus client";
+
     /** The largest number of rooms in a hint, and in a request for their entries in a member's list. */
     public static final int MAX_ROOMS = 50;
 

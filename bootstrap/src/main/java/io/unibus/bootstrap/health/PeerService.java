@@ -6,7 +6,7 @@ public enum PeerService {
     FULL,
     /**
      * It serves them without a majority, and advises them to look for a node that has one. It cannot tell whether the others are
-     * stopped or a firewall rejects its connections.
+     * stopped or a firewall rejects its connections. It disconnects plain NATS clients once, since they take no advice.
      */
     LAST_RESORT,
     /**

@@ -1,11 +1,13 @@
 package io.unibus.node.bus;
 
-import io.unibus.node.bus.system.ConnectionId;
+import io.unibus.node.bus.system.OpenConnection;
 import io.unibus.node.bus.system.ServerRequests;
+import io.unibus.protocol.RoomHint;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Disconnects the peers of this node. Thread-safe. */
@@ -24,6 +26,15 @@ final class PeerSweep {
 
     /** Closes the connections of all peers. Returns the reason if some may be left. */
     Optional<String> run() {
+        return run(peer -> true);
+    }
+
+    /** Closes the connections of the clients that would not follow the advice to move. Returns the reason if some may be left. */
+    Optional<String> runForPlainClients() {
+        return run(peer -> !peer.name().equals(RoomHint.CLIENT_NAME));
+    }
+
+    private Optional<String> run(Predicate<OpenConnection> chosen) {
         Optional<String> server = serverId.get();
         if (server.isEmpty()) {
             return Optional.of("its nats-server is not ready");
@@ -31,10 +42,12 @@ final class PeerSweep {
         try {
             int emptyInARow = 0;
             for (int lists = 0; lists < MAX_LISTS && emptyInARow < 2; lists++) {
-                Set<Long> peers = servers.connections(server.get(), BusAccounts.PEERS);
+                List<OpenConnection> peers = servers.openConnections(server.get(), BusAccounts.PEERS).stream()
+                        .filter(chosen)
+                        .toList();
                 emptyInARow = peers.isEmpty() ? emptyInARow + 1 : 0;
                 CompletableFuture.allOf(peers.stream()
-                                .map(number -> servers.kick(new ConnectionId(server.get(), number)))
+                                .map(peer -> servers.kick(peer.id()))
                                 .toArray(CompletableFuture<?>[]::new))
                         .get();
             }

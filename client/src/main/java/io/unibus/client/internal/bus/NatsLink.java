@@ -102,7 +102,7 @@ public final class NatsLink implements BusLink {
             AtomicReference<BusDataPort> port = new AtomicReference<>();
             Options options = optionsFor(attempt)
                     .noEcho()
-                    .connectionName("unibus client")
+                    .connectionName(RoomHint.CLIENT_NAME)
                     .authHandler(login)
                     .token(GrantRequest.loginToken(rooms).toCharArray())
                     .inboxPrefix(inboxPrefix)
