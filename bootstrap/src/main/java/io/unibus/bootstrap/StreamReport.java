@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param configured the configured number of replicas
  * @param followers the followers, as the leader sees them
  * @param maxBytes the limit of its size; 0 if it has none
- * @param firstExpiry when its oldest message expires; empty if messages have no age limit
+ * @param firstExpiry when its oldest message passes the stream's present or last age limit; empty if it never had one
  */
 public record StreamReport(
         String leader,

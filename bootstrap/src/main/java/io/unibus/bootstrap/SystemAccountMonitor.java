@@ -349,7 +349,10 @@ public final class SystemAccountMonitor implements ServerMonitor {
     }
 
     private static Optional<Instant> firstExpiry(JsonValue config, JsonValue state) {
-        long maxAge = JsonValueUtils.readLong(config, "max_age", 0);
+        long present = JsonValueUtils.readLong(config, "max_age", 0);
+        String last =
+                JsonValueUtils.readString(JsonValueUtils.readObject(config, "metadata"), "unibus.last-max-age", "0");
+        long maxAge = present > 0 ? present : Long.parseLong(last);
         return maxAge <= 0
                 ? Optional.empty()
                 : Optional.ofNullable(JsonValueUtils.readDate(state, "first_ts"))

@@ -54,6 +54,16 @@ final class DrillMachine {
         return directory.resolve("root");
     }
 
+    /** Returns the place of a file that has an absolute path in the manual. */
+    Path path(String absolute) {
+        return Path.of(directory + absolute);
+    }
+
+    /** Returns what its node and its programs have logged. */
+    String logged() {
+        return type("cat \"$NODE_LOG\"");
+    }
+
     /** Returns the jar of the installed release. */
     Path jar() {
         return directory.resolve("release/node/target/unibus.jar");

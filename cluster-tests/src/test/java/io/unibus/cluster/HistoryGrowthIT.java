@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
-import io.nats.client.Message;
 import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.Replica;
 import io.nats.client.api.StreamInfo;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
@@ -31,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -211,25 +207,7 @@ final class HistoryGrowthIT {
 
     /** Returns the number of messages in the replica of a node, as its own server reports it. */
     private Optional<Long> messagesOn(ClusterNode node, Room room) {
-        Connection system = ControlLogin.toSystem(node.nats(), cluster.key());
-        try {
-            Message answer = system.request(
-                    "$SYS.REQ.SERVER." + system.getServerInfo().getServerId() + ".JSZ",
-                    "{\"account\":\"HISTORY\",\"streams\":true}".getBytes(StandardCharsets.UTF_8),
-                    Duration.ofSeconds(2));
-            return Stream.ofNullable(answer)
-                    .map(report -> JsonValueUtils.readObject(JsonParser.parseUnchecked(report.getData()), "data"))
-                    .flatMap(data -> JsonValueUtils.readArray(data, "account_details").stream())
-                    .flatMap(account -> JsonValueUtils.readArray(account, "stream_detail").stream())
-                    .filter(stream -> streamOf(room).equals(JsonValueUtils.readString(stream, "name")))
-                    .map(stream -> JsonValueUtils.readLong(JsonValueUtils.readObject(stream, "state"), "messages", 0))
-                    .findFirst();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError(e);
-        } finally {
-            close(system);
-        }
+        return Optional.ofNullable(ReplicaCounts.on(cluster, node).get(streamOf(room)));
     }
 
     private Optional<StreamInfo> info(Room room) {

@@ -37,7 +37,7 @@ final class ReplicaComparison {
     private static final long MILLIS_BETWEEN_LOOKS = 500;
     private static final int MIN_LOOKS_THAT_DIFFER = 3;
 
-    /** Each server expires messages by its own clock. */
+    /** While a stream has an age limit, each server applies it by its own clock. */
     private static final Duration CLOCK_ERROR = Duration.ofHours(2);
 
     private final String ownName;

@@ -10,7 +10,7 @@
  * publish in another. So the streams are in an account {@code HISTORY} that only nodes log in to. Members publish on
  * {@code _W.<room>}; the stream republishes to {@code _L.<room>}, which is the receipt. Nodes read for members, by
  * direct gets. Members may set any header, so streams allow no deletion, rollup or lifetime of single messages.
- * Only the log of a queue can be purged, by a request of a node.
+ * Only a request of a node purges a stream.
  *
  * <p>Despite {@code no_ack}, a stream answers when its queue is full, and in a cluster to a duplicate. So messages
  * reach it through two service imports ({@code OneWayLink}), which replace the reply subject; the account between them

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -111,9 +112,14 @@ public final class JetStreamClient {
 
     /** Returns the configuration of each stream by its name. */
     public Map<String, StreamConfiguration> configurations(Duration limit) {
+        return describeAll(limit, StreamInfo::getConfiguration);
+    }
+
+    /** Returns a description of each stream by its name. A stream without a leader may be missing. */
+    public <T> Map<String, T> describeAll(Duration limit, Function<StreamInfo, T> description) {
         return requests.manage(limit, JetStreamManagement::getStreams).stream()
-                .map(StreamInfo::getConfiguration)
-                .collect(Collectors.toMap(StreamConfiguration::getName, stream -> stream, (earlier, later) -> later));
+                .collect(Collectors.toMap(
+                        stream -> stream.getConfiguration().getName(), description, (earlier, later) -> later));
     }
 
     /** Returns the states of all streams of a server without a cluster. Asks once for each page. */

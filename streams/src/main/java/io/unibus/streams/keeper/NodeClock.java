@@ -64,6 +64,9 @@ public final class NodeClock implements InstantSource {
     @GuardedBy("this")
     private boolean hasMajority;
 
+    @GuardedBy("this")
+    private List<Duration> lastOffsets = List.of();
+
     public NodeClock(InstantSource host, LongSupplier nanoTime, boolean isInCluster) {
         this.host = host;
         this.nanoTime = nanoTime;
@@ -102,6 +105,15 @@ public final class NodeClock implements InstantSource {
         return !isInCluster || agreed.isPresent();
     }
 
+    /** Returns whether the clocks of at least so many nodes are known, and none is further ahead of {@link #earliest} than a margin. */
+    public synchronized boolean isNoneAhead(int nodes, Duration margin) {
+        Instant limit = earliest().plus(margin);
+        Instant own = host.instant();
+        return Math.max(1, lastOffsets.size()) >= nodes
+                && !own.isAfter(limit)
+                && lastOffsets.stream().map(own::plus).noneMatch(limit::isBefore);
+    }
+
     @GuardedBy("this")
     private Instant presentOrigin(long nanos) {
         Instant own = host.instant().minusNanos(nanos);
@@ -115,6 +127,7 @@ public final class NodeClock implements InstantSource {
      */
     public synchronized void check(Collection<Duration> offsets) {
         long nanos = nanoTime.getAsLong();
+        lastOffsets = List.copyOf(offsets);
         hasMajority = false;
         if (offsets.size() > 1) {
             followMedian(offsets.stream()

@@ -8,6 +8,7 @@ import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.history.stream.HistoryStreams;
 import io.unibus.streams.history.stream.QueueStream;
+import io.unibus.streams.history.stream.StreamAges;
 import io.unibus.streams.jetstream.Creation;
 import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
@@ -104,6 +105,27 @@ final class FakeHistoryStreams implements HistoryStreams {
     public void replicate(String stream, int count, Duration limit) {
         requireAnswer();
         replicas.put(stream, count);
+    }
+
+    @Override
+    public Map<String, StreamAges> ages(Duration limit) {
+        requireAnswer();
+        return Map.of();
+    }
+
+    @Override
+    public void purge(RoomId room, long through, Duration limit) {
+        throw new UnsupportedOperationException("expiry is tested with a server");
+    }
+
+    @Override
+    public void setAgeLimit(RoomId room, Duration age, Duration limit) {
+        throw new UnsupportedOperationException("expiry is tested with a server");
+    }
+
+    @Override
+    public void removeAgeLimit(RoomId room, Duration limit) {
+        throw new UnsupportedOperationException("expiry is tested with a server");
     }
 
     @Override

@@ -19,10 +19,12 @@ import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.keeper.KeeperServices;
+import io.unibus.streams.keeper.NodeClock;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,8 +50,10 @@ final class HistoryKeeperTest {
     private final KeeperServices keepers = new KeeperServices(Duration.ofMillis(10), System::nanoTime);
     private final AtomicLong nanos = new AtomicLong();
     private final FirstPositions positions = new FirstPositions(Instant.EPOCH.plusSeconds(1), nanos::get);
+    private final HistoryExpiry expiry =
+            new HistoryExpiry(store, streams, new NodeClock(InstantSource.system(), nanos::get, false), nanos::get);
     private final HistoryKeeper keeper =
-            new HistoryKeeper(store, streams, replicas::get, () -> leads, () -> {}, keepers, positions);
+            new HistoryKeeper(store, streams, replicas::get, () -> leads, () -> {}, keepers, positions, expiry);
 
     @AfterEach
     void end() {
@@ -206,7 +210,7 @@ final class HistoryKeeperTest {
         keeper.created(room("a", MEBIBYTE), MEBIBYTE, HangLimit.DURATION);
         FakeHistoryStreams same = streams;
         HistoryKeeper other =
-                new HistoryKeeper(new MemoryStore(), same, () -> 1, () -> true, () -> {}, keepers, positions);
+                new HistoryKeeper(new MemoryStore(), same, () -> 1, () -> true, () -> {}, keepers, positions, expiry);
         other.start();
         other.close();
         assertThat(same.replicas(HangLimit.DURATION)).containsOnlyKeys("ROOM_a");

@@ -8,19 +8,23 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Decides which limits the stream of a room's history gets. */
+/**
+ * Decides which limits the stream of a room's history gets. An age is none of them, since each server would apply it by its own clock,
+ * and at its start before it hears of a resize.
+ */
 final class StreamLimits {
     private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
 
-    /** The metadata with the epoch whose limits a stream has. A node that lags would otherwise delete messages by older ones. */
+    /** The metadata with the epoch whose size a stream has. A node that lags would otherwise delete messages by an older one. */
     private static final String EPOCH = "unibus.limits-epoch";
+
+    /** The metadata with the last age that a stream had, in nanoseconds. Its replicas may differ in messages beyond that age. */
+    private static final String LAST_AGE = "unibus.last-max-age";
 
     private StreamLimits() {}
 
     static StreamConfiguration.Builder ofHistory(StreamConfiguration.Builder stream, HistoryPolicy limits) {
-        return stream.maxAge(limits.maxAge())
-                .maxBytes(limits.maxBytes())
-                .duplicateWindow(DUPLICATE_WINDOW.compareTo(limits.maxAge()) < 0 ? DUPLICATE_WINDOW : limits.maxAge());
+        return stream.maxBytes(limits.maxBytes()).duplicateWindow(DUPLICATE_WINDOW);
     }
 
     static boolean isBehind(StreamConfiguration stream, Room room) {
@@ -28,13 +32,14 @@ final class StreamLimits {
         if (room.policy().isQueue()) {
             return stream.getMaxBytes() < QueueSizes.of(limits).logBytes();
         }
-        return (stream.getMaxBytes() != limits.maxBytes() || !stream.getMaxAge().equals(limits.maxAge()))
+        return stream.getMaxBytes() != limits.maxBytes()
                 && Long.parseLong(metadataOf(stream).getOrDefault(EPOCH, "0"))
                         < room.epoch().number();
     }
 
-    /** Returns a stream's configuration with the limits of its room, or unchanged if it is not behind. */
-    static StreamConfiguration.Builder fit(StreamConfiguration stream, Room room) {
+    /** Returns a stream's configuration with the size of its room, unless that is outdated, and without an age. */
+    static StreamConfiguration.Builder fit(StreamConfiguration present, Room room) {
+        StreamConfiguration stream = withoutAge(present).build();
         StreamConfiguration.Builder fitted = StreamConfiguration.builder(stream);
         if (!isBehind(stream, room)) {
             return fitted;
@@ -43,9 +48,24 @@ final class StreamLimits {
         if (room.policy().isQueue()) {
             return fitted.maxBytes(QueueSizes.of(limits).logBytes());
         }
+        return fitted.maxBytes(limits.maxBytes())
+                .metadata(metadataWith(stream, EPOCH, room.epoch().number()));
+    }
+
+    static StreamConfiguration.Builder withoutAge(StreamConfiguration stream) {
+        StreamConfiguration.Builder changed = StreamConfiguration.builder(stream);
+        return stream.getMaxAge().isZero()
+                ? changed
+                : changed.maxAge(Duration.ZERO)
+                        .duplicateWindow(DUPLICATE_WINDOW)
+                        .metadata(metadataWith(
+                                stream, LAST_AGE, stream.getMaxAge().toNanos()));
+    }
+
+    private static Map<String, String> metadataWith(StreamConfiguration stream, String key, long value) {
         Map<String, String> metadata = new HashMap<>(metadataOf(stream));
-        metadata.put(EPOCH, Long.toString(room.epoch().number()));
-        return ofHistory(fitted, limits).metadata(metadata);
+        metadata.put(key, Long.toString(value));
+        return metadata;
     }
 
     private static Map<String, String> metadataOf(StreamConfiguration stream) {

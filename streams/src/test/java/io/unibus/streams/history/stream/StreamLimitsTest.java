@@ -29,9 +29,25 @@ final class StreamLimitsTest {
         StreamConfiguration afterStaleNode = fit(grown, RoomPolicy.DEFAULT.withHistory(SMALL), 2);
         StreamConfiguration shrunk = fit(afterStaleNode, RoomPolicy.DEFAULT.withHistory(SMALL), 4);
 
-        assertThat(limitsOf(afterStaleNode)).isEqualTo(LARGE);
-        assertThat(limitsOf(shrunk)).isEqualTo(SMALL);
-        assertThat(shrunk.getDuplicateWindow()).isEqualTo(SMALL.maxAge());
+        assertThat(afterStaleNode.getMaxBytes()).isEqualTo(LARGE.maxBytes());
+        assertThat(shrunk.getMaxBytes()).isEqualTo(SMALL.maxBytes());
+        assertThat(shrunk.getMaxAge()).isZero();
+    }
+
+    @Test
+    void resizeRemovesTheAgeThatAnEarlierReleaseHasSet() {
+        StreamConfiguration old = StreamConfiguration.builder(JetStreamHistory.configuration(ROOM, SMALL, 1, 1))
+                .maxAge(SMALL.maxAge())
+                .duplicateWindow(SMALL.maxAge())
+                .build();
+
+        StreamConfiguration fitted = fit(old, RoomPolicy.DEFAULT.withHistory(LARGE), 2);
+
+        assertThat(fitted.getMaxAge()).isZero();
+        assertThat(fitted.getDuplicateWindow()).isEqualTo(Duration.ofMinutes(2));
+        assertThat(fitted.getMetadata())
+                .containsEntry("unibus.last-max-age", "60000000000")
+                .containsEntry("unibus.limits-epoch", "2");
     }
 
     @Test
@@ -43,10 +59,6 @@ final class StreamLimitsTest {
 
         assertThat(log.getMaxBytes()).isEqualTo(LARGE.maxBytes());
         assertThat(log.getMaxAge()).isZero();
-    }
-
-    private static HistoryPolicy limitsOf(StreamConfiguration stream) {
-        return new HistoryPolicy(stream.getMaxAge(), stream.getMaxBytes());
     }
 
     private static StreamConfiguration fit(StreamConfiguration stream, RoomPolicy policy, long epoch) {
