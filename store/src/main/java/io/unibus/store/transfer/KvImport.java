@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /**
  * Imports a snapshot into the buckets. The users and rooms in the buckets must be a subset of those in the source.
- * Writes the rooms in chunks, the tombstones of deleted rooms, the invitations, and the users. The users come last, since
+ * Writes its {@link ImportGoal}, the rooms in chunks, the tombstones of deleted rooms, the invitations, and the users. The users come last, since
  * running clients return as soon as their user exists, and would take a missing room for deleted.
  *
  * <p>All imports with the same provenance use the same names for what they write, so an interrupted import is completed
@@ -85,6 +85,11 @@ public final class KvImport {
                 PeekedCursor keys = new PeekedCursor(source.from(SnapshotSection.SEALED_KEYS));
                 PeekedCursor links = new PeekedCursor(source.from(SnapshotSection.LINKS));
                 PeekedCursor deleted = new PeekedCursor(source.from(SnapshotSection.DELETED_ROOMS))) {
+            writer.put(
+                    Bucket.USERS,
+                    ImportGoal.KEY,
+                    SnapshotRows.importGoal(),
+                    ImportGoal.of(source).toJson());
             MergeJoin.forEach(rooms, oldRooms, SnapshotRecord.OfRoom.class::isInstance, (room, old) -> {
                 RoomImport next = new RoomImport(context, (SnapshotRecord.OfRoom) room.orElseThrow(), old.isPresent());
                 next.writeKeys(keys);

@@ -172,6 +172,14 @@ public final class KvSnapshotSource implements SnapshotSource {
     }
 
     @Override
+    public Optional<String> damage() {
+        return rows.find(SnapshotRows.importGoal())
+                .filter(row -> !row.deleted())
+                .map(row -> SnapshotRows.decoded(Bucket.USERS, row, () -> ImportGoal.fromJson(row.value())))
+                .flatMap(goal -> goal.shortfallOf(rows));
+    }
+
+    @Override
     public SnapshotCursor from(SnapshotSection first) {
         return ChainedCursor.ofSections(first, this::open);
     }

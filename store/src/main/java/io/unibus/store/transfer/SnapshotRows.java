@@ -53,7 +53,8 @@ final class SnapshotRows implements AutoCloseable {
         SEALED_KEY(5),
         USER(6),
         LINK(7),
-        INVITATION(8);
+        INVITATION(8),
+        IMPORT_GOAL(9);
 
         private final int number;
 
@@ -100,6 +101,10 @@ final class SnapshotRows implements AutoCloseable {
 
     static SpillSorter.Key invitation(InvitationId id) {
         return new SpillSorter.Key(Kind.INVITATION.number, id.value(), 0, "", "");
+    }
+
+    static SpillSorter.Key importGoal() {
+        return new SpillSorter.Key(Kind.IMPORT_GOAL.number, ImportGoal.KEY, 0, "", "");
     }
 
     EntryListener listener(Bucket bucket) {
@@ -179,13 +184,15 @@ final class SnapshotRows implements AutoCloseable {
     }
 
     private synchronized void add(Bucket bucket, BucketEntry entry) {
-        if (frozen || failure != null || !BucketKeys.isRecord(entry.key())) {
+        boolean isGoal = entry.key().equals(ImportGoal.KEY);
+        if (frozen || failure != null || !(isGoal || BucketKeys.isRecord(entry.key()))) {
             return;
         }
         changes++;
         empty = false;
         try {
-            sorter.put(new SpillSorter.Row(key(bucket, entry.key()), entry.value(), entry.revision(), entry.deleted()));
+            SpillSorter.Key place = isGoal ? importGoal() : key(bucket, entry.key());
+            sorter.put(new SpillSorter.Row(place, entry.value(), entry.revision(), entry.deleted()));
         } catch (MalformedException e) {
             failure = UndecodableRecords.exception(bucket, entry.key(), e.getMessage());
         } catch (RuntimeException e) {
@@ -211,7 +218,7 @@ final class SnapshotRows implements AutoCloseable {
             case MEMBER -> Bucket.MEMBERS;
             case INDEX -> Bucket.ROOMS_BY_MEMBER;
             case SEALED_KEY -> Bucket.ROOM_KEYS;
-            case USER, INVITATION -> Bucket.USERS;
+            case USER, INVITATION, IMPORT_GOAL -> Bucket.USERS;
         };
     }
 

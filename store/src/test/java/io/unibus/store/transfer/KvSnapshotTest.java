@@ -159,6 +159,7 @@ final class KvSnapshotTest {
                     return;
                 }
                 assertWholeRooms(buckets, source);
+                assertPartialUnlessEmptyOrWhole(buckets, snapshot);
                 imported(buckets, snapshot);
                 assertThat(exported(buckets)).as("%s", nth).hasSameBinaryContentAs(snapshot);
                 Map<Bucket, Map<String, BucketEntry>> done = records(buckets);
@@ -177,7 +178,7 @@ final class KvSnapshotTest {
             for (int nth = 0; ; nth++) {
                 InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();
                 if (!endsAt(buckets, nth, fault, snapshot, KvImport.Chunk.DEFAULT)) {
-                    assertThat(nth).as("one or two batches a bucket").isBetween(5, 10);
+                    assertThat(nth).as("one or two batches a bucket").isBetween(5, 11);
                     return;
                 }
                 assertWholeRooms(buckets, source);
@@ -431,6 +432,15 @@ final class KvSnapshotTest {
                 .mapToObj(Epoch::new)
                 .forEach(epoch -> PEERS.forEach(peer ->
                         assertThat(store.findKey(room, epoch, peer)).isEqualTo(source.findKey(room, epoch, peer)))));
+    }
+
+    private void assertPartialUnlessEmptyOrWhole(InMemoryBuckets buckets, Path snapshot) {
+        try (SnapshotFile found = open(exported(buckets));
+                SnapshotFile wanted = open(snapshot)) {
+            if (found.count() > 0 && !found.manifest().equals(wanted.manifest())) {
+                assertThat(found.summary().failures().toString()).contains("an import has written only");
+            }
+        }
     }
 
     private static Map<Bucket, Map<String, BucketEntry>> records(InMemoryBuckets buckets) {
