@@ -11,15 +11,18 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.testsupport.HangLimit;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -80,6 +83,33 @@ final class BackupIT {
                     .succeedsWithin(HangLimit.DURATION)
                     .isEqualTo("kept");
         }
+    }
+
+    @Test
+    void clockThatIsAheadDropsNoFileFromAnExportOrAnImport() throws IOException {
+        Assumptions.assumeTrue(
+                Command.problemOf(List.of("faketime", "--version")).isEmpty(), "faketime is not installed");
+        NodeProcess node = backingUpTo(scenario.directory("backups")).start();
+        try (UnibusClient client = connect(node)) {
+            client.createRoom(Optional.empty(), KEPT).files().put("file", new ByteArrayInputStream(new byte[] {7}));
+        }
+        String snapshot = scenario.root().resolve("snapshot").toString();
+
+        assertThat(inAYear("snapshot", "export", snapshot, "--data-dir=" + node.dataDirectory()))
+                .contains("1 stored files");
+        assertThat(inAYear("snapshot", "import", snapshot, "--data-dir=" + scenario.directory("restored")))
+                .contains("1 stored files");
+    }
+
+    private String inAYear(String... arguments) {
+        ProcessBuilder builder = scenario.unibus().builder(List.of(arguments));
+        builder.command(Stream.concat(
+                        Stream.of("faketime", "-m", "--exclude-monotonic", "-f", "+365d"), builder.command().stream())
+                .toList());
+        builder.environment().put("FAKETIME_FORCE_MONOTONIC_FIX", "0");
+        Unibus.Result result = scenario.unibus().run(builder, HangLimit.DURATION);
+        assertThat(result.exitCode()).as(result.errors()).isZero();
+        return result.output();
     }
 
     @Test

@@ -20,12 +20,14 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.kv.Deadline;
+import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.store.snapshot.SnapshotMessage;
 import io.unibus.streams.history.shared.ShardStreams;
 import io.unibus.streams.history.shared.SharedHistories;
 import io.unibus.streams.history.shared.SharedRestore;
 import io.unibus.streams.history.shared.SharedRoom;
 import io.unibus.streams.history.stream.StreamNames;
+import io.unibus.streams.history.transfer.HistoryExport;
 import io.unibus.testsupport.HangLimit;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -39,6 +41,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -199,6 +202,19 @@ final class SharedHistoriesIT {
         BusRoom restored = connect(alice).room(room);
         assertThat(send(restored, "new")).isEqualTo(101);
         assertThat(read(restored)).containsExactly("101 new");
+    }
+
+    @Test
+    void exportHasTheStoredMessagesThatLookExpired() throws Exception {
+        start("data", Map.of());
+        RoomId room = createUnopened(LARGE);
+        restore(room, 2, Instant.now().minusSeconds(90), 1, 2);
+        PlacedPolicy outlived = new PlacedPolicy(
+                new RoomPolicy(false).withHistory(BRIEF), OptionalInt.of(SharedHistories.shardFor(room)));
+
+        try (HistoryExport export = HistoryExport.begin(account, Optional.of(directory))) {
+            assertThat(export.count(Map.of(room, outlived))).hasValue(2);
+        }
     }
 
     @Test

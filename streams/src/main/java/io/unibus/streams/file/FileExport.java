@@ -38,24 +38,22 @@ public final class FileExport implements AutoCloseable {
 
     private final FileStreams storage;
     private final ExportHold hold;
-    private final InstantSource clock;
     private List<FileRecord> listed = List.of();
 
-    private FileExport(FileStreams storage, ExportHold hold, InstantSource clock) {
+    private FileExport(FileStreams storage, ExportHold hold) {
         this.storage = storage;
         this.hold = hold;
-        this.clock = clock;
     }
 
     /** @param account leads to the account {@code HISTORY} */
     public static FileExport begin(ConnectionSource account) {
         FileStreams storage = new FileStreams(account, System::nanoTime, TIMEOUT);
-        InstantSource clock = InstantSource.system();
-        return new FileExport(storage, ExportHold.take(storage.withLimit(HOLD_LIMIT), clock), clock);
+        return new FileExport(storage, ExportHold.take(storage.withLimit(HOLD_LIMIT), InstantSource.system()));
     }
 
     /**
-     * Fixes the set of files. A snapshot of the rooms that is taken afterwards has the keys of all of them.
+     * Fixes the set of files. A snapshot of the rooms that is taken afterwards has the keys of all of them. Files that look
+     * expired belong to it, since only the nodes know whether the clock can be trusted.
      *
      * @throws StoreUnavailableException when the servers do not answer
      */
@@ -63,7 +61,7 @@ public final class FileExport implements AutoCloseable {
         try {
             listed = new FileIndex(System::nanoTime)
                     .read(storage, Freshness.CONFIRMED).stream()
-                            .filter(file -> file.isComplete() && file.isLive(clock.instant()))
+                            .filter(FileRecord::isComplete)
                             .sorted(Comparator.comparing(file -> file.key().text()))
                             .toList();
             if (storage.exists() && hold.hasLapsed()) {

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * Copies files into a bus with their times, and reads each chunk back. A file appears only when it is whole, and another copy resumes
- * an interrupted one. The limits for new files do not apply. Not thread-safe.
+ * an interrupted one. The limits for new files do not apply, and the nodes delete what has expired. Not thread-safe.
  */
 public final class FileImport {
     private final FileStreams storage;
@@ -54,11 +54,7 @@ public final class FileImport {
         try {
             source.forEach((file, chunks) -> {
                 FileKey key = new FileKey(file.room(), file.status().id());
-                if (scope.includes(file.status().reservation())
-                        && file.status()
-                                .expiresAt()
-                                .map(clock.instant()::isBefore)
-                                .orElse(true)) {
+                if (scope.includes(file.status().reservation())) {
                     gone.remove(key);
                     restore(key, file, chunks);
                 }
@@ -110,7 +106,7 @@ public final class FileImport {
         }
     }
 
-    /** Returns the live record of a key, which is new if there was none. */
+    /** Returns the record of a key, which is new if there was none. */
     private FileRecord reserve(FileKey key, FileStatus status) {
         if (!storage.exists()) {
             storage.create(target.replicas());
@@ -118,7 +114,7 @@ public final class FileImport {
         Instant now = clock.instant();
         Outcome<FileRecord> stored = storage.update(
                 key,
-                found -> Outcome.done(found.filter(file -> file.isLive(now)).orElseGet(() -> {
+                found -> Outcome.done(found.filter(FileRecord::takesSpace).orElseGet(() -> {
                     found.ifPresent(storage::purgeChunks);
                     return FileRecord.reserved(
                             key,

@@ -42,15 +42,19 @@ final class SharedCopies implements HistoryCopies {
     /** The last sequences of the shards when an export began. */
     private final Map<Integer, Long> ends = new HashMap<>();
 
+    /** The rooms whose reading has ended early, because they seemed deleted. */
+    private final Set<RoomId> vanished = new HashSet<>();
+
     /** The milliseconds by which the leader of each shard is ahead of this host. Its clock decides what has expired. */
     private final Map<Integer, Long> clockOffsets = new HashMap<>();
 
     private record Placed(SharedRoom room, HistoryPolicy policy) {}
 
-    SharedCopies(ConnectionSource account, TransferStreams transfer, Duration timeout) {
+    /** @param readsExpired whether all stored messages are read, so that no clock decides about them */
+    SharedCopies(ConnectionSource account, TransferStreams transfer, Duration timeout, boolean readsExpired) {
         this.transfer = transfer;
         this.streams = new ShardStreams(account, System::nanoTime);
-        this.reader = new SharedReader(streams, System::nanoTime, this::millis);
+        this.reader = new SharedReader(streams, System::nanoTime, shard -> readsExpired ? 0 : millis(shard));
         this.timeout = timeout;
     }
 
@@ -135,14 +139,27 @@ final class SharedCopies implements HistoryCopies {
     @Override
     public HistorySource.Messages messages(RoomId room, long last) {
         HistorySource.Messages messages = transfer.messages(
-                room,
-                reader.messages(placed(room).room(), placed(room).policy()),
-                () -> TransferStreams.copying(room, () -> extentOfListed(room)).isEmpty(),
-                last);
+                room, reader.messages(placed(room).room(), placed(room).policy()), () -> hasVanished(room), last);
         return () -> {
             requireAnswering(room);
             return messages.next();
         };
+    }
+
+    private boolean hasVanished(RoomId room) {
+        boolean isGone =
+                TransferStreams.copying(room, () -> extentOfListed(room)).isEmpty();
+        if (isGone) {
+            vanished.add(room);
+        }
+        return isGone;
+    }
+
+    /** Returns the rooms that have seemed deleted during their reading, and forgets them. */
+    Set<RoomId> takeVanished() {
+        Set<RoomId> taken = Set.copyOf(vanished);
+        vanished.clear();
+        return taken;
     }
 
     @Override
