@@ -1,5 +1,6 @@
 package io.unibus.node.backup;
 
+import io.unibus.store.file.AtomicFile;
 import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.Integrity;
 import io.unibus.store.snapshot.ProgressListener;
@@ -7,6 +8,7 @@ import io.unibus.store.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -17,6 +19,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -40,27 +43,35 @@ final class BackupDirectory {
     private final String prefix;
     private final Path unverified;
 
+    /** Lists the backups in the order of their making, which their names do not show after a wrong clock. */
+    private final Path order;
+
     BackupDirectory(Path path, String node) {
         this.path = path;
         this.prefix = node + "-";
         this.unverified = path.resolve("." + node + ".unverified");
+        this.order = path.resolve("." + node + ".order");
     }
 
     /** A verified backup, which is partial if any history or record has failed. */
     record Added(Path file, List<HistoryFailure> failures) {}
 
-    /** Returns the times of the complete backups, the latest first. */
-    List<Instant> times() throws IOException {
+    /** Returns the time in the name of the complete backup that was made last. */
+    Optional<Instant> newest() throws IOException {
+        return complete().stream().reduce((earlier, later) -> later).flatMap(name -> timeOf(name, SUFFIX));
+    }
+
+    /** Returns the names of the complete backups in the order of their making. Those of unknown order come first. */
+    private List<String> complete() throws IOException {
+        List<String> known = Files.exists(order) ? Files.readAllLines(order, StandardCharsets.ISO_8859_1) : List.of();
         return names().stream()
-                .flatMap(name -> timeOf(name, SUFFIX).stream())
-                .sorted(Comparator.reverseOrder())
+                .filter(name -> timeOf(name, SUFFIX).isPresent())
+                .sorted(Comparator.<String>comparingInt(known::lastIndexOf).thenComparing(Comparator.naturalOrder()))
                 .toList();
     }
 
     /**
      * Writes a backup, verifies it as {@code unibus snapshot verify} does, and only then gives it its name.
-     *
-     * @param time in whole seconds
      */
     Added add(Instant time, BackupSource source, ProgressListener progress) throws IOException {
         if (!Files.isDirectory(path)) {
@@ -73,6 +84,11 @@ final class BackupDirectory {
                 Integrity.require(snapshot);
                 List<HistoryFailure> failures = snapshot.summary().failures();
                 Path file = fileOf(time, failures.isEmpty() ? SUFFIX : PARTIAL_SUFFIX);
+                if (failures.isEmpty()) {
+                    List<String> names = new ArrayList<>(complete());
+                    names.add(String.valueOf(file.getFileName()));
+                    AtomicFile.write(order, String.join("\n", names).getBytes(StandardCharsets.ISO_8859_1));
+                }
                 SnapshotFile.publish(unverified, file);
                 return new Added(file, failures);
             }
@@ -93,14 +109,11 @@ final class BackupDirectory {
         return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     }
 
-    /** Deletes the oldest complete backups beyond a number. Those that a wrong clock has dated after the one just made go first. */
-    void trim(int keep, Instant made) throws IOException {
-        for (Instant old : times().stream()
-                .filter(time -> !time.equals(made))
-                .sorted(Comparator.comparing(made::isBefore))
-                .skip(keep - 1L)
-                .toList()) {
-            Files.deleteIfExists(fileOf(old, SUFFIX));
+    /** Deletes the oldest complete backups beyond a number. */
+    void trim(int keep) throws IOException {
+        List<String> names = complete();
+        for (String name : names.subList(0, Math.max(0, names.size() - keep))) {
+            Files.deleteIfExists(path.resolve(name));
         }
     }
 
@@ -122,8 +135,13 @@ final class BackupDirectory {
         }
     }
 
+    /** Returns a free name. The clock may stand still, or repeat a second. */
     private Path fileOf(Instant time, String suffix) {
-        return path.resolve(prefix + TIME.format(time) + suffix);
+        return Stream.iterate(time, taken -> taken.plusSeconds(1))
+                .map(named -> path.resolve(prefix + TIME.format(named) + suffix))
+                .filter(file -> !Files.exists(file))
+                .findFirst()
+                .orElseThrow();
     }
 
     private Optional<Instant> timeOf(String name, String suffix) {

@@ -9,18 +9,19 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Makes a backup whenever the last good one is too old, also across restarts, and then deletes the oldest. Only its own
+ * Makes a backup whenever the last good one is too old, also across restarts, and then deletes the oldest. It makes none of an
+ * unused store, and one at once after a {@link BackupRequest}. While it runs, the host's clock only names the files. Only its own
  * thread touches the directory, so a disk that is full or hangs holds up nothing else. Thread-safe; closed by whoever
  * started it.
  */
@@ -34,24 +35,43 @@ public final class BackupKeeper implements AutoCloseable {
 
     private final BackupConfig config;
     private final BackupDirectory directory;
+    private final BackupRequest request;
+    private final BooleanSupplier isInUse;
     private final BackupSource source;
     private final InstantSource clock;
+    private final LongSupplier nanoTime;
     private final PeriodicService worker = new PeriodicService("backup", log);
 
-    private volatile Optional<Instant> lastGood = Optional.empty();
+    /** When the last good backup began, by the monotonic clock. */
+    private volatile Optional<Duration> lastGood = Optional.empty();
+
     private volatile Optional<String> problem = Optional.empty();
 
-    // Only for the worker: no attempt is made for this long after that time.
-    private Instant pausedAt = Instant.EPOCH;
-    private Duration pause = Duration.ZERO;
+    // Only for the worker.
+    private boolean wasInUse;
+    private Duration pausedUntil;
     private Duration nextPause = FIRST_PAUSE;
 
-    /** @param node the name of this node, with which the names of its backups begin */
-    public BackupKeeper(BackupConfig config, String node, BackupSource source, InstantSource clock) {
+    /**
+     * @param node the name of this node, with which the names of its backups begin
+     * @param isInUse tells whether the store has anything to back up
+     */
+    public BackupKeeper(
+            BackupConfig config,
+            String node,
+            BackupRequest request,
+            BooleanSupplier isInUse,
+            BackupSource source,
+            InstantSource clock,
+            LongSupplier nanoTime) {
         this.config = config;
         this.directory = new BackupDirectory(config.directory(), node);
+        this.request = request;
+        this.isInUse = isInUse;
         this.source = source;
         this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.pausedUntil = Duration.ofNanos(nanoTime.getAsLong());
     }
 
     public void start() {
@@ -60,24 +80,29 @@ public final class BackupKeeper implements AutoCloseable {
 
     /** Returns the present state, without waiting for a backup or for the disk. */
     public BackupState state() {
-        Instant now = clock.instant();
-        Optional<Duration> age = lastGood.filter(time -> !time.isAfter(now)).map(time -> Duration.between(time, now));
-        return new BackupState(config, age, problem);
+        return new BackupState(config, age(), problem);
+    }
+
+    private Optional<Duration> age() {
+        return lastGood.map(begun -> now().minus(begun));
+    }
+
+    private Duration now() {
+        return Duration.ofNanos(nanoTime.getAsLong());
     }
 
     void backUpIfDue() {
-        Instant now = clock.instant().truncatedTo(ChronoUnit.SECONDS);
-        if (isWithin(now, pausedAt, pause)) {
+        if (now().compareTo(pausedUntil) < 0) {
             return;
         }
         try {
-            if (lastGood.isEmpty()) {
-                lastGood = directory.times().stream()
-                        .filter(time -> !time.isAfter(now))
-                        .findFirst();
+            if (!wasInUse && !begin()) {
+                return;
             }
-            if (lastGood.filter(time -> isWithin(now, time, config.every())).isEmpty()) {
-                backUp(now);
+            boolean isRequested = request.exists();
+            if (isRequested
+                    || age().filter(age -> age.compareTo(config.every()) < 0).isEmpty()) {
+                backUp(isRequested);
             }
         } catch (IOException | RuntimeException e) {
             if (!worker.isClosed()) {
@@ -86,27 +111,54 @@ public final class BackupKeeper implements AutoCloseable {
         }
     }
 
-    /** Returns false too if the clock was set back to before the beginning. */
-    private static boolean isWithin(Instant now, Instant beginning, Duration length) {
-        return !now.isBefore(beginning) && now.isBefore(beginning.plus(length));
+    /** Continues the schedule of the directory, if the store is in use. Otherwise no backup there will have what it gets. */
+    private boolean begin() throws IOException {
+        try {
+            if (!isInUse.getAsBoolean()) {
+                request.place();
+                return false;
+            }
+        } catch (StoreUnusableException e) {
+            throw e;
+        } catch (StoreException e) { // as without a quorum, which the node reports anyway
+            log.debug("the store cannot be read for a backup yet: {}", e.getMessage());
+            return false;
+        }
+        lastGood = directory
+                .newest()
+                .map(time -> Duration.between(time, clock.instant()))
+                .filter(age -> !age.isNegative())
+                .map(age -> now().minus(age));
+        problem = Optional.empty();
+        wasInUse = true;
+        return true;
     }
 
-    private void backUp(Instant now) throws IOException {
+    /** @param isRequested whether it follows an import. It then displaces none, since the import may need its file again */
+    private void backUp(boolean isRequested) throws IOException {
         ProgressListener untilClosed = (step, done, total) -> {
             if (worker.isClosed()) {
                 throw new CancellationException();
             }
         };
-        BackupDirectory.Added added = directory.add(now, source, untilClosed);
+        Duration begun = now();
+        if (!isRequested) {
+            directory.trim(config.keep()); // makes the space that the one after an import has taken
+        }
+        BackupDirectory.Added added = directory.add(clock.instant(), source, untilClosed);
         directory.deletePartialsExcept(added.file());
         if (!added.failures().isEmpty()) {
             retryLater(Level.WARN, describePartial(added));
             return;
         }
-        lastGood = Optional.of(now);
-        nextPause = FIRST_PAUSE;
+        lastGood = Optional.of(begun);
         log.info("backup written and verified: {}", added.file());
-        directory.trim(config.keep(), now);
+        if (isRequested) {
+            request.remove();
+        } else {
+            directory.trim(config.keep());
+        }
+        nextPause = FIRST_PAUSE;
         problem = Optional.empty();
     }
 
@@ -115,7 +167,7 @@ public final class BackupKeeper implements AutoCloseable {
                 + backup.failures().size() + " parts, among them "
                 + backup.failures().stream()
                         .limit(MAX_NAMED)
-                        .map(failure -> (failure.isOfRecords() ? "damaged records" : "room " + failure.room()) + " ("
+                        .map(failure -> (failure.isOfRecords() ? "records" : "room " + failure.room()) + " ("
                                 + failure.reason() + ")")
                         .collect(Collectors.joining(", "));
     }
@@ -127,8 +179,8 @@ public final class BackupKeeper implements AutoCloseable {
     }
 
     private void retryLater(Level level, String reason) {
-        pausedAt = clock.instant().truncatedTo(ChronoUnit.SECONDS);
-        pause = nextPause.compareTo(config.every()) < 0 ? nextPause : config.every();
+        Duration pause = nextPause.compareTo(config.every()) < 0 ? nextPause : config.every();
+        pausedUntil = now().plus(pause);
         nextPause = pause.multipliedBy(2);
         problem = Optional.of(reason);
         log.atLevel(level).log("the backup failed, and is tried again in {} s: {}", pause.toSeconds(), reason);

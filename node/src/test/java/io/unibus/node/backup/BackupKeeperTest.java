@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,8 @@ class BackupKeeperTest {
     private BackupSource source = this::writeWhole;
     private List<HistoryFailure> failures = List.of();
     private int attempts;
+    private long nanos;
+    private boolean hasUsers = true;
 
     @Test
     void oldestBackupsAreDeletedAndNoOtherFiles() throws IOException {
@@ -132,23 +135,59 @@ class BackupKeeperTest {
     }
 
     @Test
-    void backupsGoOnAfterTheClockWasSetBack() throws IOException {
-        BackupKeeper keeper = keeper(1);
-        keeper.backUpIfDue();
+    void storeWithoutUsersGetsItsFirstBackupWhenItHasSome() throws IOException {
+        keeper(1).backUpIfDue();
+        hasUsers = false;
+        BackupKeeper emptied = keeper(1);
+        after(Duration.ofHours(1), emptied);
+        assertThat(attempts).isOne();
+        assertThat(emptied.state().age()).isEmpty();
 
-        after(Duration.ofDays(-1), keeper);
+        hasUsers = true;
+        after(Duration.ofSeconds(1), keeper(1));
 
-        assertThat(names()).containsExactly("a-20261120T000000Z.unibus");
+        assertThat(names()).containsExactlyInAnyOrder(FIRST, "a-20261121T010001Z.unibus");
     }
 
     @Test
-    void backupFromTheFutureDisplacesNoLaterOne() throws IOException {
-        BackupKeeper keeper = keeper(2);
-        after(Duration.ofDays(365), keeper);
-        after(Duration.ofDays(-365), keeper);
-        after(EVERY, keeper);
+    void backupAfterAnImportComesAtOnceAndDisplacesNone() throws IOException {
+        BackupKeeper keeper = keeper(1);
+        keeper.backUpIfDue();
 
-        assertThat(names()).hasSize(2).allMatch(name -> name.startsWith("a-2026"));
+        new BackupRequest(dataDir).place();
+        after(Duration.ofSeconds(1), keeper);
+        after(Duration.ofSeconds(1), keeper);
+        assertThat(names()).containsExactlyInAnyOrder(FIRST, "a-20261121T000001Z.unibus");
+
+        after(EVERY, keeper);
+        assertThat(names()).containsExactly("a-20261121T060002Z.unibus");
+    }
+
+    @Test
+    void jumpsOfTheClockMakeNoBackupAndDelayNone() throws IOException {
+        BackupKeeper keeper = keeper(1);
+        keeper.backUpIfDue();
+
+        for (int days : List.of(30, -60, 30, -1)) {
+            now = now.plus(Duration.ofDays(days));
+            keeper.backUpIfDue();
+        }
+        assertThat(names()).containsExactly(FIRST);
+
+        after(EVERY, keeper);
+        assertThat(names()).containsExactly("a-20261120T060000Z.unibus");
+    }
+
+    @Test
+    void backupsAreDeletedInTheOrderOfTheirMakingWhateverTheClockSaid() throws IOException {
+        List<String> made = new ArrayList<>();
+        for (int days : List.of(0, 365, -730, 366, -1, 400)) {
+            now = now.plus(Duration.ofDays(days));
+            keeper(2).backUpIfDue();
+            made.add("a-" + now.toString().replaceAll("[-:]", "") + ".unibus");
+
+            assertThat(names()).hasSameElementsAs(made.subList(Math.max(0, made.size() - 2), made.size()));
+        }
     }
 
     private BackupKeeper keeper(int keep) {
@@ -156,17 +195,27 @@ class BackupKeeperTest {
             attempts++;
             source.write(out, progress);
         };
-        return new BackupKeeper(new BackupConfig(directory, EVERY, keep), "a", counted, () -> now);
+        return new BackupKeeper(
+                new BackupConfig(directory, EVERY, keep),
+                "a",
+                new BackupRequest(dataDir),
+                () -> hasUsers,
+                counted,
+                () -> now,
+                () -> nanos);
     }
 
     private void after(Duration time, BackupKeeper keeper) {
         now = now.plus(time);
+        nanos += time.toNanos();
         keeper.backUpIfDue();
     }
 
     private List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString()).toList();
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> !name.equals(".a.order"))
+                    .toList();
         }
     }
 
