@@ -12,7 +12,6 @@ import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotFile;
 import io.unibus.store.snapshot.SnapshotHistory;
 import io.unibus.store.snapshot.SnapshotSource;
-import io.unibus.store.snapshot.SnapshotSummary;
 import io.unibus.store.sqlite.SqliteLibrary;
 import io.unibus.streams.file.FileScope;
 import java.io.IOException;
@@ -52,7 +51,7 @@ public final class NodeSnapshots {
                 Optional.of(scratch),
                 config.cluster().isEmpty() ? Optional.of(config.dataDir()) : Optional.empty(),
                 () -> Optional.of(HistoryAccount.of(bus)))) {
-            SnapshotSummary written = readRecords(checks, records -> {
+            readRecords(checks, records -> {
                 try {
                     Map<RoomId, PlacedPolicy> rooms = SnapshotHistory.placesIn(records);
                     return SnapshotFile.write(
@@ -68,9 +67,6 @@ public final class NodeSnapshots {
                     throw new UncheckedIOException(e);
                 }
             });
-            if (written.oversized() > 0) {
-                log.warn("the backup leaves out {} messages of more than 1 MiB", written.oversized());
-            }
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

@@ -66,21 +66,24 @@ final class OddMessagesTransferIT {
             assertThat(published).hasSizeGreaterThan(RANDOM_BLOCKS / 2);
 
             assertThat(succeed("snapshot export DIR/first --data-dir DIR/old"))
-                    .contains("3 of more than 1 MiB left out");
+                    .contains("3 trace reports of more than 1 MiB");
             assertThat(succeed("migrate-to-kv --online --db DIR/old/unibus.db --cluster-key DIR/migrated/cluster.key"
                             + " --nats-url " + migrated.bus()))
-                    .contains("3 of more than 1 MiB left out");
+                    .contains("3 trace reports of more than 1 MiB");
 
             assertThat(stored(migrated, odd)).isEqualTo(published);
             succeed("snapshot export DIR/second --data-dir DIR/migrated");
-            assertThat(Files.mismatch(directory.resolve("first"), directory.resolve("second")))
-                    .isEqualTo(-1);
         }
 
-        succeed("snapshot import DIR/first --data-dir DIR/restored");
+        assertThat(succeed("snapshot verify DIR/first")).contains("3 trace reports of more than 1 MiB");
+        assertThat(succeed("snapshot import DIR/first --data-dir DIR/restored"))
+                .contains("3 trace reports of more than 1 MiB");
 
         try (TestNode restored = TestNode.start(directory.resolve("restored"), DATABASE);
                 UnibusClient client = connect(restored)) {
+            succeed("snapshot export DIR/third --data-dir DIR/restored");
+            assertThat(Files.mismatch(directory.resolve("second"), directory.resolve("third")))
+                    .isEqualTo(-1);
             assertThat(stored(restored, odd)).isEqualTo(published);
             assertThat(texts(client.room(traced))).containsExactly("one", "two");
             assertThat(client.room(traced).publish("next").join().position()).hasValue(6);

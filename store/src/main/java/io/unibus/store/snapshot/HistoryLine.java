@@ -23,7 +23,7 @@ enum HistoryLine {
     MANIFEST("history_manifest");
 
     /**
-     * The maximum length of a line. Files of 0.2.0 may have oversized messages: a trace takes 6 MiB for 1 MiB of escaped
+     * The maximum length of a line. Files may have oversized messages: a trace takes 6 MiB for 1 MiB of escaped
      * headers, and a third more in base64.
      */
     static final int MAX_BYTES = 12 << 20;

@@ -27,6 +27,7 @@ final class HistoryLineWriter {
             throws IOException {
         long done = 0;
         long oversized = 0;
+        List<HistoryFailure> failures = new ArrayList<>();
         try (HistorySource.Reader reader = source.open()) {
             for (SnapshotHistory history : source.histories()) {
                 writeLine(HistoryLine.HISTORY.with(json -> {
@@ -36,16 +37,20 @@ final class HistoryLineWriter {
                 HistorySource.Messages messages = reader.messagesOf(history);
                 for (var entry = messages.nextEntry(); entry.isPresent(); entry = messages.nextEntry()) {
                     writeLine(HistoryLine.ENTRY.with(entry.get()::writeFields));
-                    progress.at(ProgressListener.Step.WRITE_HISTORIES, done + oversized, source.count());
+                    progress.at(ProgressListener.Step.WRITE_HISTORIES, done, source.count());
                 }
                 for (var message = messages.next(); message.isPresent(); message = messages.next()) {
-                    if (message.get().isOversized()) {
-                        oversized++;
-                    } else {
-                        writeLine(HistoryLine.MESSAGE.with(message.get()::writeFields));
+                    byte[] line = HistoryLine.MESSAGE.with(message.get()::writeFields);
+                    if (line.length < HistoryLine.MAX_BYTES) {
+                        writeLine(line);
+                        oversized += message.get().isOversized() ? 1 : 0;
                         done++;
+                    } else {
+                        failures.add(new HistoryFailure(
+                                history.room(),
+                                "its message " + message.get().position() + " is too large for a snapshot"));
                     }
-                    progress.at(ProgressListener.Step.WRITE_HISTORIES, done + oversized, source.count());
+                    progress.at(ProgressListener.Step.WRITE_HISTORIES, done, source.count());
                 }
             }
         }
@@ -54,7 +59,7 @@ final class HistoryLineWriter {
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }
-        List<HistoryFailure> failures = new ArrayList<>(source.failures());
+        failures.addAll(source.failures());
         damage.ifPresent(reason -> failures.add(0, new HistoryFailure(HistoryFailure.RECORDS, reason)));
         for (HistoryFailure failure : failures) {
             writeLine(HistoryLine.FAILURE.with(failure::writeFields));

@@ -6,8 +6,7 @@ import java.util.List;
  * The manifests of a snapshot, and what an import of it will lack.
  *
  * @param failures the histories and records that could not be read; a snapshot with any is partial
- * @param oversized the number of {@linkplain SnapshotMessage#isOversized oversized} messages that a writer has left out,
- *     or that a file of 0.2.0 contains
+ * @param oversized the number of {@linkplain SnapshotMessage#isOversized oversized} messages in the file, which no import restores
  * @param files the number of stored files with all their chunks
  */
 public record SnapshotSummary(

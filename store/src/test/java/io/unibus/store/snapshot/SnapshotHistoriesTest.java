@@ -103,6 +103,17 @@ final class SnapshotHistoriesTest {
     }
 
     @Test
+    void oversizedMessageIsKeptOrMakesTheSnapshotPartial() {
+        SnapshotSummary written = write(Map.of(
+                FULL, List.of(new SnapshotMessage(7, STORED, Optional.empty(), new byte[4 << 20])),
+                LAST, List.of(new SnapshotMessage(1, STORED, Optional.empty(), new byte[10 << 20]))));
+
+        assertThat(open().summary()).isEqualTo(written);
+        assertThat(written.oversized()).isOne();
+        assertThat(written.failures()).extracting(HistoryFailure::room).containsExactly(LAST.room());
+    }
+
+    @Test
     void oversizedMessageOfAnEarlierReleaseIsReadAndCounted() throws IOException {
         SnapshotSummary written = write(Map.of(LAST, List.of(message(1, "x"))));
         String text = Files.readString(file()).replace("\"eA\"", "\"" + "A".repeat(8 << 20) + "\"");

@@ -119,7 +119,7 @@ record MessageReport(
             parts.add(counts.expired() + " have expired");
         }
         if (counts.oversized() > 0) {
-            parts.add(counts.oversized() + " of more than 1 MiB left out");
+            parts.add(counts.oversized() + " trace reports of more than 1 MiB cannot be restored");
         }
         if (historiesLeft > 0) {
             parts.add(

@@ -49,7 +49,10 @@ record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption optio
                                         rooms.size(),
                                         summary.histories().histories(),
                                         new HistoryImport.Counts(
-                                                summary.histories().messages(), 0, 0, summary.oversized()))
+                                                summary.histories().messages() - summary.oversized(),
+                                                0,
+                                                0,
+                                                summary.oversized()))
                                 .with(summary.failures())
                                 .with(FileReport.of(summary.files(), 0, option.files())));
     }
