@@ -139,13 +139,15 @@ final class DepartingMembersIT {
         Path backup = directory.resolve("backup.unibus");
         onHost("snapshot export " + backup);
         as("alice", "room upgrade jobs");
+        as("alice", "room create later");
 
         node.close();
         data = directory.resolve("restored");
         onHost("snapshot import " + backup);
         start("restored", Map.of());
 
-        as("alice", "room accept-rollback --yes jobs");
+        assertThat(as("alice", "room accept-rollback --yes --all").out()).containsOnlyOnce("has a new key");
+        assertThat(as("alice", "room accept-rollback --all").err()).contains("nothing to accept");
         as("alice", "value put jobs count 1");
     }
 
