@@ -42,7 +42,7 @@ public final class BackupKeeper implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final PeriodicService worker = new PeriodicService("backup", log);
 
-    /** When the last good backup began, by the monotonic clock. */
+    /** The beginning of the last good backup, by the monotonic clock. */
     private volatile Optional<Duration> lastGood = Optional.empty();
 
     private volatile Optional<String> problem = Optional.empty();

@@ -5,7 +5,7 @@ public interface SnapshotTarget {
     /**
      * Writes the missing records unchanged, with their epochs, times and sealed keys. Nothing is ever replaced or
      * deleted. If the target has records that differ from {@code source} or that {@code source} does not have, these
-     * are reported as conflicts and nothing is written.
+     * are reported as conflicts and nothing is written. What the target has revoked stays so, and is no conflict.
      *
      * @return the comparison of both sides before the import. Without conflicts, the missing records have been written
      */

@@ -2,6 +2,7 @@ package io.unibus.store.sqlite;
 
 import io.unibus.store.snapshot.Comparison;
 import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.Revocations;
 import io.unibus.store.snapshot.SnapshotRecord;
 import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.snapshot.SnapshotTarget;
@@ -37,10 +38,11 @@ public final class SqliteSnapshotTarget implements SnapshotTarget, AutoCloseable
      * missing.
      */
     @Override
-    public Comparison importFrom(SnapshotSource source, ProgressListener progress, Runnable first) {
+    public Comparison importFrom(SnapshotSource given, ProgressListener progress, Runnable first) {
         return writer.write(session -> {
             // The state before this transaction. It stays current, because this transaction blocks other writers.
             try (SqliteSnapshotSource before = SqliteSnapshotSource.of(database, errors)) {
+                SnapshotSource source = Revocations.in(before).appliedTo(given);
                 if (before.count() == 0 && source.count() > 0) {
                     first.run();
                     return importIntoEmpty(session, source, before, progress);

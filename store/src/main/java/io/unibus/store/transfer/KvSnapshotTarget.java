@@ -28,6 +28,7 @@ import io.unibus.store.snapshot.Comparison;
 import io.unibus.store.snapshot.MergeJoin;
 import io.unibus.store.snapshot.PeekedCursor;
 import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.Revocations;
 import io.unibus.store.snapshot.SnapshotRecord;
 import io.unibus.store.snapshot.SnapshotSection;
 import io.unibus.store.snapshot.SnapshotSource;
@@ -172,9 +173,10 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
      * @throws io.unibus.store.errors.StoreException when the servers did not accept all writes; a later import continues
      */
     @Override
-    public Comparison importFrom(SnapshotSource source, ProgressListener progress, Runnable first) {
+    public Comparison importFrom(SnapshotSource given, ProgressListener progress, Runnable first) {
         progress.at(ProgressListener.Step.READ_TARGET, 0, 0);
         try (KvSnapshotSource before = snapshot()) {
+            SnapshotSource source = Revocations.in(before).appliedTo(given);
             Comparison comparison = Comparison.between(source, before, progress);
             if (comparison.isConflict()) {
                 return comparison;
