@@ -76,7 +76,7 @@ final class ClusterIdentityIT {
         Unibus.Result result = scenario.unibus().run(words.toArray(String[]::new));
         assertThat(result.exitCode()).as(result.errors()).isZero();
         if (command.equals("rescue")) {
-            assertThat(result.errors()).containsPattern("echo cluster-name=unibus-[0-9a-f]{8} >>");
+            assertThat(result.errors()).contains("\"Restore a cluster\"");
         }
         return JsonObject.parse(result.output().getBytes(StandardCharsets.UTF_8))
                 .requiredString("digest");

@@ -60,7 +60,6 @@ final class DrillSite implements AutoCloseable {
             case "the first host of a cluster" -> all.size() == 1 ? List.of() : all.subList(0, 1);
             case "the other hosts of a cluster" -> all.subList(1, all.size());
             case "an admin's machine", "the owner's machine" -> List.of(admin);
-            case "each other member's machine" -> List.of(worker, submitter);
             case "each peer's machine" -> List.of(admin, worker, submitter);
             default -> hostsNamedIn(place);
         };

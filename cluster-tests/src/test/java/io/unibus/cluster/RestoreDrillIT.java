@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Follows "Restore a cluster" and "Lost disks" of the manual as {@link Drill}s, and begins each step twice. Two of three hosts seem
- * lost, and wake up at the end with a quorum of their own.
+ * lost, and wake up at the end with a quorum of their own. The peers' profiles still name them.
  */
 @Tag("alone")
 final class RestoreDrillIT {
@@ -45,11 +45,13 @@ final class RestoreDrillIT {
             jobs.awaitEnded(beforeLoss);
             loseTwoHosts(site);
 
-            restore(site, jobs, "/root/backup.unibus", () -> {
-                carol.keepOnlyUrlOf(site.host(4));
-                assertThat(carol.attempt("unibus room list").errors()).contains("user-unknown");
-                site.invite(site.newMachine("carol-again"), "carol", QUEUE);
-            });
+            restoring(site, jobs, () -> {
+                        carol.keepOnlyUrlOf(site.host(4));
+                        assertThat(carol.attempt("unibus room list").errors()).contains("user-unknown");
+                        site.invite(site.newMachine("carol-again"), "carol", QUEUE);
+                    })
+                    .then("Stop the peers and all nodes", jobs::stop)
+                    .run();
             letLostHostsReturn(site, jobs);
 
             jobs.requireFates(job -> Set.of(
@@ -72,9 +74,11 @@ final class RestoreDrillIT {
             int unconfirmed = jobs.count() + 1; // one confirmation may be on its way
 
             new Drill(site, "cluster.md", "Lost disks")
-                    .then("Stop the peers", jobs::stop)
-                    .twice("Stop the nodes that still run", "Write the remaining data to a file")
-                    .then("Restore the cluster", () -> restore(site, jobs, "/root/rescued.unibus", () -> {}))
+                    .then("Stop the peers and all nodes", jobs::stop)
+                    .twice("Write the remaining data to a file")
+                    .then(
+                            "Restore the cluster from its step 2",
+                            restoring(site, jobs, () -> {}).without("Stop the peers")::run)
                     .run();
             letLostHostsReturn(site, jobs);
 
@@ -90,7 +94,7 @@ final class RestoreDrillIT {
         site.invite(site.newMachine("bob"), "bob", QUEUE);
     }
 
-    /** Makes the changes that "After a restore" repeats, and returns the machine of a new user. */
+    /** Makes the changes that a restore repeats, and returns the machine of a new user. */
     private static DrillMachine changeUsersAndQueue(DrillSite site) {
         site.admin.type("unibus room remove " + QUEUE + " bob");
         site.host(1).type("sudo -u unibus unibus user revoke bob");
@@ -104,29 +108,23 @@ final class RestoreDrillIT {
         site.host(3).freeze();
     }
 
-    private static void restore(DrillSite site, DrillJobs jobs, String backup, Runnable inviteAgain) {
+    /** Returns the plan of "Restore a cluster" from its second step on. */
+    private static Drill restoring(DrillSite site, DrillJobs jobs, Runnable inviteAgain) {
         Drill afterwards = new Drill(site, "backup.md", "After a restore")
                 .replacing("accept-rollback", "accept-rollback --yes")
-                .twice("Revoke again", "Accept the rollback", "Let the other members accept")
+                .twice("Accept the rollback")
                 .then("Start the peers", jobs::start)
                 .then("Invite again", inviteAgain);
-        new Drill(site, "backup.md", "Restore a cluster")
-                .replacing("/root/backup.unibus", backup)
-                .replacing("NEW_NAME", "second")
-                .then("Stop the peers", jobs::stop)
-                .twice(
-                        "Stop all nodes",
-                        "Set up the new hosts",
-                        "Move the old data aside",
-                        "Give the cluster a new name")
-                .twice("Start all nodes", "Import the backup", "Take the lost hosts out of each profile")
-                .then("Follow the steps after a restore", afterwards::run)
-                .run();
+        return new Drill(site, "backup.md", "Restore a cluster")
+                .twice("Set up the new hosts", "Move the old data aside", "Start all nodes", "Import the backup")
+                .then("Follow the steps after a restore", () -> {
+                    assertThat(site.host(4).type("sudo -u unibus unibus user list"))
+                            .containsPattern("bob .*revoked");
+                    afterwards.run();
+                });
     }
 
-    private void letLostHostsReturn(DrillSite site, DrillJobs jobs) {
-        scenario.expectError("cluster name from remote server conflicts");
-        scenario.expectError("belongs to the cluster");
+    private static void letLostHostsReturn(DrillSite site, DrillJobs jobs) {
         List<DrillMachine> renewed = site.hostsInService();
         List<DrillMachine> old = List.of(site.host(2), site.host(3));
         old.forEach(DrillMachine::wake);
@@ -136,9 +134,11 @@ final class RestoreDrillIT {
         renewed.forEach(host -> host.type("systemctl stop unibus"));
         Await.pause(OUTAGE);
         for (DrillMachine peer : site.machinesAt("each peer's machine")) {
-            assertThat(peer.attempt("unibus room list").exitCode())
-                    .as("the exit code of a new process while only the old hosts run")
-                    .isEqualTo(69);
+            Unibus.Result refused = peer.attempt("unibus room list");
+            assertThat(refused.errors())
+                    .as("a new process while only the old hosts run")
+                    .contains("has older data");
+            assertThat(refused.exitCode()).isEqualTo(69);
         }
         old.forEach(host -> assertThat(host.attempt("unibus check").output()).contains(" nodes_up=2 ", " peers=0 "));
 
