@@ -333,9 +333,13 @@ public final class SystemAccountMonitor implements ServerMonitor {
     private static StreamReport stream(JsonValue stream) {
         JsonValue cluster = JsonValueUtils.readObject(stream, "cluster");
         JsonValue state = JsonValueUtils.readObject(stream, "state");
+        int replicas = JsonValueUtils.readInteger(JsonValueUtils.readObject(stream, "config"), "num_replicas", 1);
+        // A server that could not open the stream's Raft folder names no group, and itself as the leader.
+        boolean lacksGroup = replicas > 1
+                && JsonValueUtils.readString(cluster, "raft_group", "").isEmpty();
         return new StreamReport(
-                JsonValueUtils.readString(cluster, "leader", ""),
-                JsonValueUtils.readInteger(JsonValueUtils.readObject(stream, "config"), "num_replicas", 1),
+                lacksGroup ? "" : JsonValueUtils.readString(cluster, "leader", ""),
+                replicas,
                 followers(cluster),
                 new StreamReport.Digest(
                         JsonValueUtils.readLong(state, "messages", 0),

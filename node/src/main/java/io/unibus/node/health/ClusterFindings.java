@@ -21,6 +21,8 @@ import java.util.Set;
 final class ClusterFindings {
     private static final String WAIT =
             "Replicas catch up by themselves once their nodes run. Before you stop a node: unibus cluster safe-to-stop";
+    private static final String ELECTION =
+            "Start the nodes that do not run, and wait some seconds for the election. If it lasts, run on a host: unibus verify";
 
     private ClusterFindings() {}
 
@@ -181,7 +183,7 @@ final class ClusterFindings {
                     Kind.HISTORIES,
                     share(lost, histories) + byNumber(lost, " has no quorum, and stores", " have no quorum, and store")
                             + " no messages.",
-                    "Start the nodes that do not run. If all run, wait some seconds for the election."));
+                    ELECTION));
         }
         if (weak > 0) {
             found.add(Finding.warning(
@@ -195,10 +197,7 @@ final class ClusterFindings {
     private static Finding files(HistoryState stream) {
         return stream.hasQuorum()
                 ? Finding.warning(Kind.FILES, "The stored files have a replica that is missing or behind.", WAIT)
-                : Finding.critical(
-                        Kind.FILES,
-                        "The stored files have no quorum, so none can be stored.",
-                        "Start the nodes that do not run. If all run, wait some seconds for the election.");
+                : Finding.critical(Kind.FILES, "The stored files have no quorum, so none can be stored.", ELECTION);
     }
 
     private static String share(int count, Histories histories) {
