@@ -135,15 +135,66 @@ final class OverlappingDamageIT {
                                 .filter(line -> line.contains("Only if that does not help"))
                                 .count()
                         == 2);
-        assertThat(run(two, "verify", "--accept-loss").output()).contains("Accepted loss");
+        Unibus.Result accepted = run(two, "verify", "--accept-loss");
 
-        Await.until(
-                "a replica to be put back", HangLimit.DURATION, () -> (one.log() + two.log()).contains("is put back"));
+        assertThat(accepted.exitCode()).as("%s", accepted).isZero();
+        assertThat(accepted.output()).contains("Accepted loss");
+        assertThat(one.log() + two.log()).contains("is put back");
         publish("7");
         assertThat(readThrough("7")).containsExactly("1", "2", "3", "5", "6", "7");
     }
 
-    /** Follows the section "A stream has no leader" of the manual. */
+    /** The server of node1 cannot open the stream's Raft folder, and then calls itself the leader. */
+    @Test
+    void acceptedLossIsNoSuccessWithoutALeader() throws IOException {
+        scenario.expectError("snapshot corrupt");
+        one.stop();
+        three.killHost();
+        two.stop();
+        flipRaftSnapshot(one);
+        Files.writeString(one.dataDirectory().resolve("jetstream/damage.json"), """
+                {"format_version":1,"streams":[{"stream":"ROOM_%s","found_at":"2026-12-30T10:00:00Z","phase":"accepted",
+                 "faults":[{"text":"block 1 was cut","first":4,"last":4},
+                           {"text":"in Raft's files, a snapshot has a wrong checksum","first":1,"last":0}]}]}
+                """.formatted(room));
+        two.start();
+        one.restart();
+        two.awaitReady();
+        awaitLog(one, "snapshot corrupt");
+
+        Unibus.Result accepted = run(one, "verify", "--accept-loss", "--timeout=1s");
+
+        assertThat(accepted.exitCode()).as("%s", accepted).isOne();
+        assertThat(accepted.output())
+                .contains("Accepted loss", "NO LEADER: ROOM_" + room, "Copy a stream by hand")
+                .doesNotContain("is whole");
+        assertThat(run(two, "verify", "--timeout=1s").exitCode()).isOne();
+        Await.until(
+                "the verdict",
+                HangLimit.DURATION,
+                () -> run(one, "check").output().contains("has no quorum"));
+        assertThat(run(one, "verify", "--folders=ROOM_" + room).errors()).contains("stop it first");
+    }
+
+    @Test
+    void raftFoldersWithALogAndWithASnapshotEndAlike() {
+        List.of(one, two).forEach(ClusterNode::pauseChild); // so that no election adds an entry
+        three.stop(); // a snapshot replaces its log
+        List.of(one, two).forEach(ClusterNode::killHost);
+
+        assertThat(raftEndOf(one)).matches("raft +sound +\\d+ +\\d+ +").isEqualTo(raftEndOf(three));
+    }
+
+    private String raftEndOf(ClusterNode node) {
+        String line = run(node, "verify", "--folders=ROOM_" + room)
+                .output()
+                .lines()
+                .toList()
+                .get(1);
+        return line.substring(0, line.indexOf('/'));
+    }
+
+    /** Copies only the stream's folder, which is enough where its node has a sound Raft folder. */
     @Test
     void copyOfTheWholeFolderGivesAStreamItsLeaderBack() throws IOException {
         one.stop(); // its Raft snapshot now ends at the sixth message
@@ -165,16 +216,13 @@ final class OverlappingDamageIT {
         awaitLog(one, "is whole again");
     }
 
-    /** Follows the last paragraph of that section. */
+    /** Copies both folders to the one node that has set them aside. */
     @Test
     void copyOfTheRaftFolderGivesANodeItsVoteBack() throws IOException {
         one.stop();
         three.killHost();
         two.stop();
-        assertThat(StoredRecord.newestSnapshot(raftFolderOf(one))
-                        .orElseThrow()
-                        .damage(DiskHarm.Way.FLIP, new Random(1)))
-                .isTrue();
+        flipRaftSnapshot(one);
         two.start();
         one.restart();
         awaitLog(one, "is set aside");
@@ -183,6 +231,13 @@ final class OverlappingDamageIT {
 
         publish("7");
         assertThat(readThrough("7")).startsWith(TEXTS.toArray(String[]::new));
+    }
+
+    private void flipRaftSnapshot(ClusterNode node) throws IOException {
+        assertThat(StoredRecord.newestSnapshot(raftFolderOf(node))
+                        .orElseThrow()
+                        .damage(DiskHarm.Way.FLIP, new Random(1)))
+                .isTrue();
     }
 
     private void copyFromWholeNode(Map<Path, Path> folders) throws IOException {

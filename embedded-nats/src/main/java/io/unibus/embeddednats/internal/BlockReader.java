@@ -40,6 +40,7 @@ final class BlockReader implements AutoCloseable {
 
     private static final int PAGE_BYTES = 4_096;
     private static final int HEAD_BYTES = 22;
+    private static final int LEADER_ID_BYTES = 8;
     private static final int MIN_BYTES = HEAD_BYTES + Long.BYTES;
     private static final int MAX_BYTES = 32 << 20;
     private static final int BUFFER_BYTES = 64 << 10;
@@ -308,6 +309,11 @@ final class BlockReader implements AutoCloseable {
 
     long time() {
         return time;
+    }
+
+    /** Returns the term of an entry of a Raft log. Such a record has no subject, and its data begins with the leader's id and the term. */
+    long raftTerm() {
+        return record.getLong(HEAD_BYTES + LEADER_ID_BYTES);
     }
 
     long subjectHash() {

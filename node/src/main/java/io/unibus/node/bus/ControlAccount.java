@@ -88,6 +88,15 @@ public final class ControlAccount implements AutoCloseable {
         return logIn(url, clusterKey, tls, BusAccounts.HISTORY);
     }
 
+    /**
+     * Logs in to the system account on the same bus, with a connection of its own.
+     *
+     * @throws FatalException when the bus does not answer
+     */
+    public ControlAccount logInToSystem() {
+        return logIn(url, clusterKey, tls, BusAccounts.SYS);
+    }
+
     private static ControlAccount logIn(String url, Path clusterKey, Optional<SSLContext> tls, String accountName) {
         BusKeys user = BusKeys.user(ClusterKey.loadExisting(clusterKey), accountName);
         LastError error = new LastError();

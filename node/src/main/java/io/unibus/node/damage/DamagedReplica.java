@@ -29,6 +29,12 @@ public record DamagedReplica(
 
     static final String STRANDED = "no whole replica can lead";
 
+    /** The obstacle that an accepted loss does not remove, and that a copy by hand removes without a loss. */
+    static final String LACKS_RAFT = "its Raft files are damaged, and no other replica can lead";
+
+    /** Names the procedure for a stream without a leader, as the end of a sentence. */
+    public static final String COPY_BY_HAND = "follow \"Copy a stream by hand\" in docs/operation/bad-disk.md.";
+
     public enum State {
         /** Another replica may be whole. */
         DAMAGED,
@@ -102,7 +108,8 @@ public record DamagedReplica(
                                 : "The copy waits, because " + obstacle + ".")
                         + (mayBeGivenUp()
                                 ? " Start all nodes. Only if that does not help, go on without the damaged data: unibus verify --accept-loss"
-                                : "");
+                                : "")
+                        + (obstacle.equals(LACKS_RAFT) ? " If that lasts, " + COPY_BY_HAND : "");
             case LOST ->
                 StreamKinds.decidesAccess(stream)
                         ? "No whole copy is left, and the damaged records admit nobody. Replace the disk, and import"

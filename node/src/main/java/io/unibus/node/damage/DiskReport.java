@@ -13,17 +13,32 @@ import java.util.stream.Collectors;
  * @param unchecked what it should have checked and could not, as clauses
  * @param bytes how much it has read for this answer
  * @param isRepairing whether it repairs a replica, or is about to
+ * @param leaderless the streams without a leader, which only {@code unibus verify} asks the servers for
  */
 public record DiskReport(
-        String node, List<DamagedReplica> replicas, List<String> unchecked, long bytes, boolean isRepairing) {
+        String node,
+        List<DamagedReplica> replicas,
+        List<String> unchecked,
+        long bytes,
+        boolean isRepairing,
+        List<String> leaderless) {
     public DiskReport {
         replicas = List.copyOf(replicas);
         unchecked = List.copyOf(unchecked);
+        leaderless = List.copyOf(leaderless);
     }
 
-    /** Returns whether all was checked, and no damage waits for a repair or a decision. */
+    DiskReport(String node, List<DamagedReplica> replicas, List<String> unchecked, long bytes, boolean isRepairing) {
+        this(node, replicas, unchecked, bytes, isRepairing, List.of());
+    }
+
+    /** Returns whether all was checked, each stream has a leader, and no damage waits for a repair or a decision. */
     public boolean isWhole() {
-        return unchecked.isEmpty() && replicas.stream().noneMatch(DamagedReplica::isOpen);
+        return unchecked.isEmpty() && leaderless.isEmpty() && !hasOpenDamage();
+    }
+
+    public boolean hasOpenDamage() {
+        return replicas.stream().anyMatch(DamagedReplica::isOpen);
     }
 
     /** Returns the nodes whose replica of a stream must not be believed. */
@@ -49,12 +64,17 @@ public record DiskReport(
         return new DiskReport(node, later.replicas, unchecked, bytes, later.isRepairing);
     }
 
+    public DiskReport withLeaderless(List<String> streams) {
+        return new DiskReport(node, replicas, unchecked, bytes, isRepairing, streams);
+    }
+
     public void writeFields(JsonWriter json) {
         json.field("node", node);
         json.field("whole", isWhole());
         json.field("checked_bytes", bytes);
         json.field("repairing", isRepairing);
         json.strings("unchecked", unchecked);
+        json.strings("leaderless", leaderless);
         json.array("replicas", replicas, DamagedReplica::writeFields);
     }
 

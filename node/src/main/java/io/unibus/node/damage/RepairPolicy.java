@@ -70,7 +70,8 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
                 .isPresent();
     }
 
-    private boolean isDeadlocked(String stream) {
+    /** Returns whether all replicas of a stream answer, and none is elected. */
+    boolean isDeadlocked(String stream) {
         return hasNoLeader(stream) && replicasOf(stream).count() >= configured(stream);
     }
 

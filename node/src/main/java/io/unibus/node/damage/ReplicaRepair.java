@@ -194,7 +194,13 @@ final class ReplicaRepair {
 
     private String obstacleToCopy(DamageEntry entry, RepairPolicy policy) {
         String ofSpace = check.hasSpace(0) ? "" : "the disk is full: free space, or move DATA/jetstream/damaged away";
-        return policy.isStranded(entry) ? DamagedReplica.STRANDED : ofSpace;
+        if (!policy.isStranded(entry)) {
+            return ofSpace;
+        }
+        // A majority has each acknowledged entry, so the longest log of all other replicas has them all.
+        boolean areOthersSound = policy.isDeadlocked(entry.stream())
+                && Set.of(ownName).containsAll(known.imperfectNodes(entry.stream()));
+        return areOthersSound ? DamagedReplica.LACKS_RAFT : DamagedReplica.STRANDED;
     }
 
     private String obstacleTo(String stream, RepairPolicy policy) throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.disk.StreamKinds;
 import io.unibus.store.kv.ConnectionSource;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -65,6 +66,23 @@ public final class ServerSurveys {
     /** Returns the replicas of the histories. Waits only for the named servers. */
     public ReplicaSurvey histories(Collection<String> servers) throws InterruptedException {
         return take(() -> history.reportsOf(servers, LIMIT));
+    }
+
+    /**
+     * Returns the replicated streams that no server leads, ordered by name.
+     *
+     * @throws IOException when no server answers
+     */
+    public List<String> leaderless() throws IOException {
+        List<ServerReport> reports = all();
+        if (reports.isEmpty()) {
+            throw new IOException("nats-server does not answer");
+        }
+        return ReplicaSurvey.of(reports, reports).streams().entrySet().stream()
+                .filter(stream -> stream.getValue().leader().isEmpty())
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
     }
 
     ReplicaSurvey replicas() throws InterruptedException {

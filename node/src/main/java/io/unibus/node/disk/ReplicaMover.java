@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +61,30 @@ record ReplicaMover(Path store, DamageFile damage, SetAsideArea area) {
             log.warn(
                     "the damaged replica of {} is put back, since it cannot be copied from a whole one",
                     entry.stream());
+        }
+    }
+
+    /**
+     * Treats an original that an operator has copied back as one that was put back. Otherwise the next check would take its hole for new
+     * damage, and set it aside before it has passed its newest records on.
+     */
+    void noticePutBack(DamageEntry entry, StoppedCheck check) throws IOException, InterruptedException {
+        String stream = entry.stream();
+        if (entry.phase() != Phase.COPYING || area.copiesOf(stream).isEmpty()) {
+            return;
+        }
+        Map.Entry<Long, Path> longest = area.originalsOf(stream).lastEntry();
+        ReplicaFolder original = new ReplicaFolder(longest.getValue().resolve(stream), stream, false);
+        for (ReplicaFolder folder : ReplicaFolder.of(stream, store)) {
+            if (!folder.isRaft() && folder.lastSequence() == longest.getKey()) {
+                List<FileFault> faults = check.whole(folder, ReadListener.NONE);
+                if (!faults.isEmpty() && faults.equals(check.whole(original, ReadListener.NONE))) {
+                    damage.add(stream, faults);
+                    damage.change(stream, Phase.LOST);
+                    area.retire(stream);
+                    log.warn("the damaged replica of {} was put back by hand", stream);
+                }
+            }
         }
     }
 

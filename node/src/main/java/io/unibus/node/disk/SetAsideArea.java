@@ -46,6 +46,16 @@ public final class SetAsideArea {
         return originals;
     }
 
+    /** Returns the folders of a stream and of its Raft group that are set aside. */
+    List<ReplicaFolder> foldersOf(String stream) {
+        return copiesOf(stream).stream()
+                .flatMap(copy -> Stream.ofNullable(copy.toFile().listFiles(File::isDirectory)))
+                .flatMap(Stream::of)
+                .map(folder -> new ReplicaFolder(
+                        folder.toPath(), stream, !folder.getName().equals(stream)))
+                .toList();
+    }
+
     /** Moves folders here, that of Raft first: if the node dies in between, the stream still shows its damage. */
     Path add(String stream, List<ReplicaFolder> folders) throws IOException {
         Path copy = Files.createTempDirectory(Files.createDirectories(directoryOf(stream)), "");
@@ -94,7 +104,8 @@ public final class SetAsideArea {
         }
     }
 
-    private void retire(String stream) throws IOException {
+    /** Leaves what was set aside of a stream to the operator. */
+    void retire(String stream) throws IOException {
         for (Path copy : copiesOf(stream)) {
             Files.move(copy, copy.resolveSibling("kept-" + copy.getFileName()));
         }

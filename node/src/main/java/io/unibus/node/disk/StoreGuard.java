@@ -176,6 +176,9 @@ public final class StoreGuard implements StoreListener, LogListener {
             StoppedCheck check = StoppedCheck.of(store);
             List<ReplicaFolder> folders = ReplicaFolder.in(store);
             forgetAllBut(folders);
+            for (DamageEntry entry : damage.entries()) {
+                new ReplicaMover(store, damage, setAside).noticePutBack(entry, check);
+            }
             for (ReplicaFolder folder : folders) {
                 found(folder.stream(), check.beforeStart(folder));
             }

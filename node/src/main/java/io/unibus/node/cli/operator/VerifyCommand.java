@@ -16,9 +16,12 @@ import io.unibus.node.damage.DamagedReplica.State;
 import io.unibus.node.damage.DiskReport;
 import io.unibus.node.damage.DiskRequest;
 import io.unibus.node.damage.DiskRequest.Action;
+import io.unibus.node.damage.ServerSurveys;
 import io.unibus.node.damage.StoppedNodeCheck;
 import io.unibus.node.disk.StoreGuard;
+import io.unibus.node.disk.StreamFolder;
 import io.unibus.node.host.DataDirectory;
+import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.snapshot.ProgressListener;
 import java.io.IOException;
@@ -35,6 +38,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 
 /** {@code unibus verify}: checks the disk of the node on this host now. */
 @Command(
@@ -43,7 +47,8 @@ import picocli.CommandLine.Option;
             "Read all data of the node on this host, and compare it with its checksums and with the other replicas. The"
                     + " node may run or be stopped.",
             "",
-            "A running node also reports the damage that the other nodes have found on their disks."
+            "A running node also reports the damage that the other nodes have found on their disks, and each"
+                    + " stream that has no leader."
         },
         footer = {
             "",
@@ -51,13 +56,15 @@ import picocli.CommandLine.Option;
             "  unibus verify --data-dir /var/lib/unibus",
             "  unibus verify --repair",
             "",
-            "Exit codes: 0 all is whole, 1 damage, 75 not all could be checked."
+            "Exit codes: 0 all is whole, 1 damage or a stream without a leader, 75 not all could be checked."
         })
 public final class VerifyCommand extends BaseCommand implements Callable<Integer> {
     private static final long POLL_MILLIS = 500;
 
     /** Outlasts a restart of the server, which the node makes by itself when it has found damage. */
     private static final Duration RESTART_LIMIT = Duration.ofSeconds(30);
+
+    private static final int MAX_LEADERLESS_SHOWN = 10;
 
     @Option(
             names = "--data-dir",
@@ -77,27 +84,43 @@ public final class VerifyCommand extends BaseCommand implements Callable<Integer
             names = "--timeout",
             paramLabel = "TIME",
             converter = ArgumentConverters.ToTimeout.class,
-            description = "The longest wait with --repair. The repair goes on afterwards. Default: 10m.")
+            description = "The longest wait with --repair or --accept-loss. The node goes on afterwards. Default: 10m.")
     private Duration timeout = Duration.ofMinutes(10);
 
     @Option(
             names = "--accept-loss",
-            description = "Go on without the data of which no whole copy is left. Backups are then complete again, and"
-                    + " in time displace those that still have that data.")
+            description = "Go on without the data of which no whole copy is left, and wait until its stream has a"
+                    + " leader. Backups are then complete again, and in time displace those that still have that data.")
     private boolean acceptsLoss;
+
+    @Option(
+            names = "--folders",
+            paramLabel = "STREAM",
+            description = "Only list the folders of this stream on a stopped node: whether each is sound, and where it"
+                    + " ends. Exits with 0 also if one is damaged.")
+    private Optional<String> listed = Optional.empty();
 
     @Mixin
     private final JsonOption json = new JsonOption();
 
     @Override
     public Integer call() {
+        if (listed.isPresent()) {
+            if (repairs || acceptsLoss) {
+                throw new ParameterException(
+                        spec.commandLine(), "--folders only lists: leave out --repair and --accept-loss");
+            }
+            List<StreamFolder> folders = FolderListing.read(dataDir, listed.get());
+            json.print(out(), folders, StreamFolder::writeFields, () -> FolderListing.print(folders, out()));
+            return ExitCode.OK.code();
+        }
         return InterruptibleWork.run(spec.commandLine().getErr(), "The check is not complete", listener -> {
             DiskReport report = verify(listener);
             json.print(out(), report::writeFields, () -> print(report, out()));
             if (report.isWhole()) {
                 return ExitCode.OK.code();
             }
-            boolean isDamaged = report.replicas().stream().anyMatch(DamagedReplica::isOpen);
+            boolean isDamaged = report.hasOpenDamage() || !report.leaderless().isEmpty();
             return (isDamaged ? ExitCode.UNEXPECTED : ExitCode.TRY_AGAIN).code();
         });
     }
@@ -106,7 +129,9 @@ public final class VerifyCommand extends BaseCommand implements Callable<Integer
         CheckProgress progress = (done, total) -> listener.at(ProgressListener.Step.CHECK_DISK, done, total);
         try {
             Optional<DataDirectory.RunningNode> node = DataDirectory.findRunning(dataDir);
-            DiskReport report = node.isPresent() ? verifyRunning(node.get(), progress) : verifyStopped(progress);
+            DiskReport report = node.isPresent()
+                    ? awaitLeaders(node.get(), verifyRunning(node.get(), progress))
+                    : verifyStopped(progress);
             progress.at(report.bytes() + 1, report.bytes() + 1); // removes the bar
             return report;
         } catch (IOException e) {
@@ -217,6 +242,39 @@ public final class VerifyCommand extends BaseCommand implements Callable<Integer
         return latest;
     }
 
+    /** Waits for an election, or for a replica with an accepted loss to come back. Open damage decides the exit code without that. */
+    private DiskReport awaitLeaders(DataDirectory.RunningNode node, DiskReport checked)
+            throws IOException, InterruptedException {
+        boolean mayComeBack = acceptsLoss && !checked.replicas().isEmpty();
+        Duration limit = mayComeBack || timeout.compareTo(RESTART_LIMIT) < 0 ? timeout : RESTART_LIMIT;
+        Deadline end = Deadline.in(checked.hasOpenDamage() ? Duration.ZERO : limit, System::nanoTime);
+        Optional<List<String>> latest = leaderless(node);
+        if (latest.filter(streams -> !streams.isEmpty()).isPresent() && !end.hasPassed()) {
+            spec.commandLine()
+                    .getErr()
+                    .println(PrintableText.of("waiting: " + latest.get().get(0) + " has no leader"));
+        }
+        while (latest.filter(List::isEmpty).isEmpty() && !end.hasPassed()) {
+            Thread.sleep(POLL_MILLIS);
+            Optional<List<String>> next = leaderless(node);
+            latest = next.isPresent() ? next : latest;
+        }
+        if (latest.isEmpty() && checked.isWhole()) {
+            throw new IOException("nats-server does not say which streams have a leader");
+        }
+        return checked.withLeaderless(latest.orElse(List.of()));
+    }
+
+    /** Returns the streams without a leader; empty while the node's server restarts. */
+    private static Optional<List<String>> leaderless(DataDirectory.RunningNode node) {
+        try (ControlAccount control = StoreChoice.logIn(node);
+                ControlAccount system = control.logInToSystem()) {
+            return Optional.of(new ServerSurveys(system::connection).leaderless());
+        } catch (IOException | FatalException | StoreException | IllegalStateException restarting) {
+            return Optional.empty();
+        }
+    }
+
     private static DiskReport ask(Connection control, Action action, CheckProgress progress)
             throws IOException, InterruptedException {
         return DiskRequest.of(action)
@@ -224,6 +282,16 @@ public final class VerifyCommand extends BaseCommand implements Callable<Integer
                 .orElseThrow(() -> new FatalException(
                         ExitCode.UNAVAILABLE,
                         "the running node takes no request to check its disk: try again, or stop it"));
+    }
+
+    private static void printLeaderless(List<String> streams, PrintWriter out) {
+        if (!streams.isEmpty()) {
+            int shown = Math.min(streams.size(), MAX_LEADERLESS_SHOWN);
+            out.println(PrintableText.of("NO LEADER: " + String.join(", ", streams.subList(0, shown))
+                    + (shown < streams.size() ? " and " + (streams.size() - shown) + " more streams." : ".")));
+            out.println("To do: Start every node that is away. If a stream still has no leader after two minutes, "
+                    + DamagedReplica.COPY_BY_HAND);
+        }
     }
 
     private static void print(DiskReport report, PrintWriter out) {
@@ -236,6 +304,7 @@ public final class VerifyCommand extends BaseCommand implements Callable<Integer
                 .map(DamagedReplica::advice)
                 .distinct()
                 .forEach(advice -> out.println(PrintableText.of("To do: " + advice)));
+        printLeaderless(report.leaderless(), out);
         report.unchecked().forEach(clause -> out.println(PrintableText.of("NOT CHECKED: " + clause + ".")));
         if (report.isWhole()) {
             out.printf(
