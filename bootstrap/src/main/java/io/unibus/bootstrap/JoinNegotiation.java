@@ -52,7 +52,7 @@ public final class JoinNegotiation {
     private final TimeSource timing;
     private volatile long begun;
     private boolean hasBegun;
-    /** Whether the results of all probes were seen. Until then, a silent route may lead to a cluster. */
+    /** True once the results of all probes were seen. Until then, a silent route may lead to a cluster. */
     private boolean isProbed;
 
     private List<ProbeResult> probed = List.of();

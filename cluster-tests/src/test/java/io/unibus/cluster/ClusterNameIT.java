@@ -101,6 +101,9 @@ final class ClusterNameIT {
 
     @Test
     void upgradedClusterKeepsItsNameAndTellsItToANewDisk() {
+        // The release complains until the new disk has learned the name.
+        scenario.expectError("cluster name from remote server conflicts");
+        scenario.expectError("belongs to the cluster unibus+new");
         Path released = ReleasedTree.provide(scenario.unibus()).resolve("node/target/unibus.jar");
         Cluster cluster = scenario.aCluster()
                 .withNodes(3)

@@ -43,10 +43,7 @@ public final class RescuedBuckets {
                             StandaloneBus.streamsIn(copy, NodeBus.CONTROL).resolve(bucket.stream()));
                 }
                 try (NodeBus bus = StandaloneBus.start(copy, scratch.resolve("cluster.key"))) {
-                    return SnapshotStores.readCluster(
-                            bus.child().controlConnection(),
-                            DamagedReplicas.NONE,
-                            records -> work.apply(new NamedSource(records, ClusterName.lastIn(dataDir))));
+                    return SnapshotStores.readCluster(bus.child().controlConnection(), DamagedReplicas.NONE, work);
                 }
             }
         } catch (IOException e) {

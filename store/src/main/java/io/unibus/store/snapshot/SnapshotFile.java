@@ -18,7 +18,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
@@ -33,19 +32,12 @@ public final class SnapshotFile implements SnapshotSource {
     private final Coding coding;
     private final SnapshotManifest manifest;
     private final HistoryLineReader.Contents contents;
-    private final Optional<String> clusterName;
 
-    private SnapshotFile(
-            Path path,
-            Coding coding,
-            SnapshotManifest manifest,
-            HistoryLineReader.Contents contents,
-            Optional<String> clusterName) {
+    private SnapshotFile(Path path, Coding coding, SnapshotManifest manifest, HistoryLineReader.Contents contents) {
         this.contents = contents;
         this.path = path;
         this.coding = coding;
         this.manifest = manifest;
-        this.clusterName = clusterName;
     }
 
     /** Encodes the lines for the file and decodes them again, for example to encrypt them. */
@@ -155,7 +147,7 @@ public final class SnapshotFile implements SnapshotSource {
             HistoryLineReader.Contents histories = reader.hasHistories()
                     ? new HistoryLineReader(reader).verify(places, progress)
                     : HistoryLineReader.Contents.NONE;
-            return new SnapshotFile(path, coding, reader.manifest(), histories, reader.clusterName());
+            return new SnapshotFile(path, coding, reader.manifest(), histories);
         }
     }
 
@@ -177,11 +169,6 @@ public final class SnapshotFile implements SnapshotSource {
     @Override
     public long count() {
         return manifest.count();
-    }
-
-    @Override
-    public Optional<String> clusterName() {
-        return clusterName;
     }
 
     @Override

@@ -26,8 +26,6 @@ final class SnapshotReader implements SnapshotCursor {
     /** The version of the snapshot; zero until it was read. */
     private long version;
 
-    private Optional<String> clusterName = Optional.empty();
-
     /**
      * Creates a reader that begins with the given section.
      *
@@ -76,11 +74,6 @@ final class SnapshotReader implements SnapshotCursor {
         return read;
     }
 
-    /** Returns the name of the cluster in the first line. Call it only after a record or the end was reached. */
-    Optional<String> clusterName() {
-        return clusterName;
-    }
-
     /** Returns whether histories follow the records. Call it only after their end was reached. */
     boolean hasHistories() {
         return version > LAST_VERSION_WITHOUT_HISTORIES;
@@ -107,7 +100,6 @@ final class SnapshotReader implements SnapshotCursor {
         try {
             JsonObject header = JsonObject.parse(line);
             found = header.requiredLong(SnapshotWriter.VERSION_FIELD);
-            clusterName = header.string(SnapshotWriter.CLUSTER_FIELD);
         } catch (MalformedException e) {
             throw new SnapshotException("the file is not a snapshot of unibus: a snapshot begins with {\""
                     + SnapshotWriter.VERSION_FIELD + "\":" + SnapshotWriter.VERSION + "}");

@@ -9,8 +9,7 @@
  * refuse a file or store in which the links of a room do not lead from the first to its head, each with the hash of the
  * previous one.
  *
- * <p>The first line of a cluster's snapshot also has its {@code cluster_name}. No digest covers that, and it is no part of
- * the comparison of stores.
+ * <p>Readers ignore other fields of the first line, such as the {@code cluster_name} that earlier releases wrote.
  *
  * <p>In the file, histories follow the manifest: for each a line {@code history}, then one {@code message} for each,
  * and last a {@code history_manifest}. Before that, a partial snapshot has a line {@code incomplete_history} for each

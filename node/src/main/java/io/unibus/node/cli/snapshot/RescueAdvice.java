@@ -21,16 +21,6 @@ final class RescueAdvice {
                 """.formatted(file, newName());
     }
 
-    /** Returns the warning for an import into a cluster that has the name of the snapshot's cluster. */
-    static String afterImportUnder(String name) {
-        return "warning: this cluster is named " + name
-                + ", as is the one that the snapshot comes from. If a host of that"
-                + " cluster wakes up with its old data and the same key, it can erase the disks of this one. To do, unless"
-                + " no such host is left: before peers connect, stop all nodes, move their data directories aside, set"
-                + " cluster-name=" + newName() + " in /etc/unibus/node.properties on each host, start them, and import"
-                + " again";
-    }
-
     private static String newName() {
         return "unibus-" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
     }
