@@ -2641,7 +2641,7 @@ components:
       required: [blocks_checked, found, repairs, replicas]
       additionalProperties: false
       properties:
-        blocks_checked: { type: boolean, description: False with a version of nats-server whose blocks this node cannot check. }
+        blocks_checked: { type: boolean, description: Always true. }
         found: { type: integer, format: int64, minimum: 0, description: How often this node has found damage since its start. }
         repairs: { type: integer, format: int64, minimum: 0, description: How many replicas it has set aside since its start. }
         replicas:

@@ -23,6 +23,8 @@ public final class NatsServerException extends RuntimeException {
          * cluster.
          */
         STORE_OF_OTHER_MODE,
+        /** The store's listener could not check its files. */
+        STORE_UNCHECKED,
         /** Another process listens on an address of the configuration. */
         ADDRESS_IN_USE,
         /** A server of an earlier run cannot be ended. */

@@ -1,5 +1,6 @@
 package io.unibus.embeddednats;
 
+import java.io.IOException;
 import io.unibus.embeddednats.NatsServerException.Reason;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -239,8 +240,8 @@ final class Supervisor implements Runnable {
     private Optional<Failure> runOnce() throws InterruptedException {
         ChildProcess child;
         StoreSize store;
-        storeListener.beforeStart();
         try {
+            storeListener.beforeStart();
             store = StoreSize.of(config.storeDirectory());
             removeChildFiles();
             writeFiles(store);
@@ -248,6 +249,8 @@ final class Supervisor implements Runnable {
         } catch (NatsServerException e) {
             // For example a full disk: permanent at the first start, worth another attempt if a child was ready before.
             return Optional.of(new Failure(e.reason(), String.valueOf(e.getMessage()), true, List.of()));
+        } catch (IOException e) {
+            return Optional.of(new Failure(Reason.STORE_UNCHECKED, String.valueOf(e.getMessage()), true, List.of()));
         }
         lifecycle.launched(child.pid(), child::kill);
         child.onExit(lifecycle::wake);

@@ -66,30 +66,31 @@ final class FetchNatsServerIT {
     }
 
     @Test
-    void takesANewerMinorVersionLastAndWarnsInEachBuild() throws Exception {
-        machine.publishPackage("2.16.0-1", "next");
-        String warning = "fetch-nats-server: WARNING: unibus does not check or repair the blocks of nats-server 2.16.0";
-        assertThat(build()).containsSubsequence("source \"release\"", "source \"path\"", warning, "What to do");
-        assertThat(bundled()).contains("version=2.16.0", digest("next"));
-        assertThat(build("offline=true")).startsWith(warning);
-    }
-
-    @Test
-    void buildWarnsOfTheVersionsThatTheNodeDoesNotCheckAndADistributionRefusesThem() throws Exception {
+    void takesNoVersionWhoseFilesTheNodeCannotCheck() throws Exception {
         becomeMac("arm64");
-        for (String version : List.of("2.15.0", "2.15.12", "2.16.0", "2.150.1", "3.15.1")) {
-            String binary = "binary=" + machine.install("own", answering(version));
-            boolean isChecked = ReplicaFolder.isTestedVersion(version);
-            machine.export("REQUIRE_TESTED_SERVER", "");
-            assertThat(machine.fetch(0, binary).contains("WARNING")).as(version).isEqualTo(!isChecked);
-            machine.export("REQUIRE_TESTED_SERVER", "true");
-            machine.fetch(isChecked ? 0 : 1, binary);
+        for (String version : List.of("2.15.0", "2.15.12")) {
+            machine.fetch(0, "binary=" + machine.install("own", answering(version)));
+        }
+        for (String version : List.of("2.14.9", "2.16.0", "2.150.1", "3.15.1")) {
+            assertThat(machine.fetch(1, "binary=" + machine.install("own", answering(version))))
+                    .contains("is version " + version, "only the files of 2.15.x", "What to do");
         }
     }
 
     @Test
+    void replacesAnUntestedVersionThatAnEarlierBuildHasKept() throws Exception {
+        machine.publishPackage("2.15.1-1", "first");
+        build();
+        Path kept = directory.resolve("store/" + PLATFORM + "/nats-server.properties");
+        Files.writeString(kept, Files.readString(kept).replace("2.15.1", "2.16.0"));
+
+        assertThat(build()).contains("is 2.15.1-1");
+        assertThat(bundled()).contains("version=2.15.1");
+    }
+
+    @Test
     void takesAnythingElseOnlyWhenTold() throws Exception {
-        for (String version : List.of("2.14.9-1", "2.15.0-1", "3.15.2-1")) {
+        for (String version : List.of("2.14.9-1", "2.15.0-1", "2.16.0-1", "3.15.2-1")) {
             machine.publishPackage(version, "other");
             assertThat(refusal()).contains(version, "names 2.15.1-1", "dev/fetch-nats-server --update");
         }
@@ -104,7 +105,7 @@ final class FetchNatsServerIT {
         assertThat(directory.resolve("nats-server.lock"))
                 .hasContent("# kept\namd64 2.16.0-1 %s\narm64 2.16.0-1 %s"
                         .formatted(BuildMachine.digest("amd64", "next"), BuildMachine.digest("arm64", "next")));
-        assertThat(build()).doesNotContain("later");
+        assertThat(refusal()).contains("only the files of 2.15.x");
         assertThat(machine.fetch(0, "--update")).contains("newest package already");
     }
 
@@ -207,14 +208,17 @@ final class FetchNatsServerIT {
     }
 
     @Test
-    void takesTheProgramOnThePathAfterTheReleaseAndOnlyWhenItIsNewEnough() throws Exception {
+    void takesTheProgramOnThePathAfterTheReleaseAndOnlyOfATestedVersion() throws Exception {
         becomeMac("arm64");
         machine.install("nats-server", answering("2.9.25"));
         assertThat(machine.fetch(1))
                 .contains("passing over the source \"path\"", "is version 2.9.25", "NATS_SERVER_BINARY");
-        Path installed = machine.install("nats-server", answering("2.16.0"));
+        machine.install("nats-server", answering("2.16.0"));
+        assertThat(machine.fetch(1)).contains("passing over the source \"path\"", "is version 2.16.0");
+
+        Path installed = machine.install("nats-server", answering("2.15.3"));
         assertThat(machine.fetch(0)).contains("passing over the source \"release\"", "from " + installed);
-        assertThat(bundled(NatsBinary.platform("Mac OS X", "aarch64"))).contains("version=2.16.0");
+        assertThat(bundled(NatsBinary.platform("Mac OS X", "aarch64"))).contains("version=2.15.3");
     }
 
     @Test

@@ -26,18 +26,10 @@ import java.util.regex.Pattern;
 public record ReplicaFolder(Path path, String stream, boolean isRaft) {
     public static final String META = "_meta_";
 
-    /** The minor version of nats-server whose files these classes were tested with. {@code dev/fetch-nats-server} names it too. */
-    public static final String TESTED_MINOR = "2.15";
-
     private static final Pattern SNAPSHOT = Pattern.compile("snap\\.\\d+\\.\\d+");
     private static final Pattern STREAM_OF_GROUP = Pattern.compile("\"stream\":\"([-\\w]+)\"");
     private static final Pattern REPLICAS = Pattern.compile("\"num_replicas\":([1-5]),");
     private static final String DESCRIPTION = "meta.inf";
-
-    /** Returns whether these classes can read the files of a version. The server's formats change with its minor version. */
-    public static boolean isTestedVersion(String version) {
-        return version.startsWith(TESTED_MINOR + ".");
-    }
 
     /** Returns all folders of a store. */
     public static List<ReplicaFolder> in(Path store) throws IOException {

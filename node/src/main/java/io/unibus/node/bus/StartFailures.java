@@ -36,7 +36,7 @@ final class StartFailures {
         return switch (e.reason()) {
             case BINARY_UNUSABLE, CONFIGURATION_REFUSED, DIRECTORY_UNUSABLE, STORE_OF_OTHER_MODE ->
                 ExitCode.CONFIGURATION;
-            case DIRECTORY_IN_USE, LEFTOVER_STUCK -> ExitCode.TRY_AGAIN;
+            case DIRECTORY_IN_USE, LEFTOVER_STUCK, STORE_UNCHECKED -> ExitCode.TRY_AGAIN;
             default -> ExitCode.UNAVAILABLE;
         };
     }

@@ -1,5 +1,6 @@
 package io.unibus.node.cluster;
 
+import java.io.IOException;
 import io.unibus.bootstrap.JoinNegotiation;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
@@ -14,10 +15,14 @@ record MetaRepair(StoreGuard guard, boolean isNeeded) {
     /**
      * Checks the store, and lets the negotiation wait for a quorum of the others if the meta group must be copied from them.
      *
-     * @throws FatalException when it must, and repairs are manual
+     * @throws FatalException when it must, and repairs are manual, or when the store cannot be checked
      */
     static MetaRepair before(JoinNegotiation negotiation, StoreGuard guard, boolean isAutomatic) {
-        guard.checkBeforeStart();
+        try {
+            guard.checkBeforeStart();
+        } catch (IOException e) {
+            throw new FatalException(ExitCode.TRY_AGAIN, String.valueOf(e.getMessage()), e);
+        }
         Optional<DamageEntry> damage = guard.damage().find(ReplicaFolder.META);
         if (damage.isEmpty()) {
             return new MetaRepair(guard, false);

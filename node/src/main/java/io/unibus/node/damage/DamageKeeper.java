@@ -140,7 +140,6 @@ public final class DamageKeeper implements AutoCloseable {
 
     /** Begins to report the damage that is known, and to repair it. */
     public void start() {
-        guard.untestedVersion().ifPresent(clause -> log.warn("{}", clause));
         guard.damage().onChange(exchange::announce);
         suspicions.start();
         known.onSuspicion(this::suspect);
@@ -229,7 +228,6 @@ public final class DamageKeeper implements AutoCloseable {
             boolean isKnown = guard.damage().find(stream).isPresent();
             if (!isKnown
                     && !guard.hasWriteFailed()
-                    && guard.untestedVersion().isEmpty()
                     && isCurrentForLeader(stream)) {
                 guard.found(stream, List.of(FileFault.withoutRecords("nats-server has stopped storing new records")));
             }

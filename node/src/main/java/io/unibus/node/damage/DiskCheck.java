@@ -52,11 +52,8 @@ final class DiskCheck {
         if (streams.test(DamageEntry.DATABASE)) {
             database.ifPresent(file -> checkDatabase(file, unchecked));
         }
-        Optional<String> untested = guard.untestedVersion();
-        untested.ifPresent(unchecked::add);
         Counter counter = new Counter(progress);
         try {
-            if (untested.isEmpty()) {
                 checkFolders(streams, counter, unchecked);
                 truncations.look(streams);
                 if (comparison.isPresent()) {
@@ -69,7 +66,6 @@ final class DiskCheck {
                             .filter(streams)
                             .forEach(stream ->
                                     unchecked.add("the end of " + stream + " has gone back here, and may yet recover"));
-                }
             }
         } catch (IOException e) {
             unchecked.add("the streams cannot be checked: " + e.getMessage());
@@ -138,7 +134,7 @@ final class DiskCheck {
     /** Compares the counts of this node's replicas with those of the others, and reads no file here. */
     void compare(Predicate<String> streams, List<ServerReport> reports, Consumer<String> unchecked)
             throws InterruptedException {
-        if (comparison.isPresent() && guard.untestedVersion().isEmpty()) {
+        if (comparison.isPresent()) {
             Predicate<String> isOpen = stream -> guard.damage()
                     .find(stream)
                     .filter(entry -> entry.phase() != Phase.COPYING)

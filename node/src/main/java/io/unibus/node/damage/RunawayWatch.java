@@ -31,8 +31,7 @@ final class RunawayWatch {
     /** Looks for the cause of an unanswered request. */
     void explainSilence() throws InterruptedException {
         if (child.serverId().isEmpty()
-                || !rest.hasPassed()
-                || child.storeGuard().untestedVersion().isPresent()) {
+                || !rest.hasPassed()) {
             return;
         }
         long begun = System.nanoTime();

@@ -37,11 +37,7 @@ public final class StoppedNodeCheck {
         for (ReplicaFolder folder : folders) {
             counter.total += folder.bytes();
         }
-        List<String> unchecked = new ArrayList<>();
-        guard.untestedVersion().ifPresent(unchecked::add);
-        List<DamageEntry> entries = unchecked.isEmpty()
-                ? guard.checkStopped(counter)
-                : guard.damage().entries();
+        List<DamageEntry> entries = guard.checkStopped(counter);
         return new DiskReport(
                 NODE,
                 entries.stream()
@@ -52,7 +48,7 @@ public final class StoppedNodeCheck {
                                 AffectedRooms.byName(entry.stream()),
                                 "the node is stopped"))
                         .toList(),
-                unchecked,
+                List.of(),
                 counter.done,
                 false);
     }

@@ -51,7 +51,7 @@ final class TruncationWatch {
      * @throws IOException when the server does not answer
      */
     synchronized void look(Predicate<String> further) throws IOException {
-        if (guard.hasWriteFailed() || guard.untestedVersion().isPresent()) {
+        if (guard.hasWriteFailed()) {
             goneBack.clear();
             return;
         }

@@ -1,5 +1,7 @@
 package io.unibus.node.disk;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.node.disk.DamageEntry.Phase;
@@ -45,16 +47,19 @@ public final class DamageFile {
         this.clock = clock;
     }
 
-    /** Reads the file, unless that was done before. */
+    /**
+     * Reads the file, unless that was done before.
+     *
+     * @throws FatalException when it is unreadable
+     */
     synchronized void load() {
         if (isLoaded) {
             return;
         }
-        isLoaded = true;
         try {
             JsonObject json = JsonObject.parse(Files.readAllBytes(file));
             FORMAT.refusal(file.toString(), json).ifPresent(refusal -> {
-                throw new IllegalArgumentException(refusal);
+                throw new FatalException(ExitCode.CONFIGURATION, refusal);
             });
             json.objects("streams").stream()
                     .map(DamageEntry::parse)
@@ -62,8 +67,15 @@ public final class DamageFile {
         } catch (NoSuchFileException e) {
             // No damage is known.
         } catch (IOException | IllegalArgumentException | DateTimeException e) {
-            log.warn("{} cannot be read, so earlier damage is forgotten: {}. To do: run `unibus verify`", file, e);
+            throw new FatalException(
+                    ExitCode.CONFIGURATION,
+                    file + " cannot be read (" + e + "), so damaged data could pass for whole. To do: check the disk,"
+                            + " and the file's owner and mode. If the file is damaged, give a node of a cluster a new"
+                            + " disk, or restore a backup of a single node. To forget the earlier damage instead, delete"
+                            + " the file",
+                    e);
         }
+        isLoaded = true;
     }
 
     /** Sets what runs after each change. */

@@ -1,5 +1,7 @@
 package io.unibus.node.disk;
 
+import io.unibus.cli.program.FatalException;
+import java.io.InterruptedIOException;
 import io.unibus.embeddednats.LogLine;
 import io.unibus.embeddednats.LogListener;
 import io.unibus.embeddednats.NatsBinary;
@@ -37,9 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class StoreGuard implements StoreListener, LogListener {
     private static final Logger log = LoggerFactory.getLogger(StoreGuard.class);
 
-    /** The end of the clause of {@link #untestedVersion}. */
-    public static final String UNTESTED = "because unibus was not tested with that version";
-
     /** Says why a node does not vouch for its replicas while {@link #hasWriteFailed}. */
     public static final String UNCOUNTED = "the records cannot be counted, since nats-server has failed to write";
 
@@ -47,7 +46,6 @@ public final class StoreGuard implements StoreListener, LogListener {
     private static final Duration APPROVAL_LIFETIME = Duration.ofSeconds(30);
 
     private final Path store;
-    private final Supplier<String> serverVersion;
     private final DamageFile damage;
     private final SetAsideArea setAside;
     private final AtomicBoolean isChecked = new AtomicBoolean();
@@ -67,12 +65,7 @@ public final class StoreGuard implements StoreListener, LogListener {
     }
 
     public StoreGuard(Path dataDir, InstantSource clock, boolean keepsOriginals) {
-        this(dataDir, clock, keepsOriginals, () -> NatsBinary.bundled().version());
-    }
-
-    StoreGuard(Path dataDir, InstantSource clock, boolean keepsOriginals, Supplier<String> serverVersion) {
         this.store = dataDir.resolve("jetstream");
-        this.serverVersion = serverVersion;
         this.damage = new DamageFile(store, clock);
         this.setAside = new SetAsideArea(store, keepsOriginals);
     }
@@ -87,18 +80,6 @@ public final class StoreGuard implements StoreListener, LogListener {
 
     public SetAsideArea setAside() {
         return setAside;
-    }
-
-    /** Returns why the server's files are neither checked nor repaired; mostly nothing. */
-    public Optional<String> untestedVersion() {
-        return whyUnchecked(serverVersion.get());
-    }
-
-    /** Returns why the files of a version of nats-server are neither checked nor repaired, as a clause. */
-    public static Optional<String> whyUnchecked(String version) {
-        return ReplicaFolder.isTestedVersion(version)
-                ? Optional.empty()
-                : Optional.of("the blocks of nats-server " + version + " are not checked or repaired, " + UNTESTED);
     }
 
     /** Records faults of a stream, and logs them if they are new. */
@@ -166,12 +147,25 @@ public final class StoreGuard implements StoreListener, LogListener {
         return repairs.get();
     }
 
-    /** Checks the store for the next child, unless that was done already. The caller holds the lock of the data directory. */
-    public void checkBeforeStart() {
-        if (isChecked.getAndSet(true) || untestedVersion().isPresent()) {
+    /**
+     * Reads what earlier runs have found.
+     *
+     * @throws FatalException when that is unreadable
+     */
+    public void load() {
+        damage.load();
+    }
+
+    /**
+     * Checks the store for the next child, unless that was done already. The caller holds the lock of the data directory.
+     *
+     * @throws IOException when a file could not be checked, so that no child may start; the message says what to do
+     */
+    public void checkBeforeStart() throws IOException {
+        if (isChecked.get()) {
             return;
         }
-        damage.load();
+        load();
         try {
             StoppedCheck check = StoppedCheck.of(store);
             List<ReplicaFolder> folders = ReplicaFolder.in(store);
@@ -182,10 +176,15 @@ public final class StoreGuard implements StoreListener, LogListener {
             for (ReplicaFolder folder : folders) {
                 found(folder.stream(), check.beforeStart(folder));
             }
+            isChecked.set(true);
         } catch (IOException e) {
-            log.warn("the files of nats-server cannot be checked before its start: {}", e.toString());
+            throw new IOException(
+                    "the files in " + store + " cannot be checked (" + e + "), so nats-server is not started on them."
+                            + " To do: check the disk, and the owner and mode of those files, and start the node again",
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the check of the files in " + store + " was interrupted");
         }
     }
 
@@ -226,7 +225,7 @@ public final class StoreGuard implements StoreListener, LogListener {
     }
 
     @Override
-    public void beforeStart() {
+    public void beforeStart() throws IOException {
         Optional<Approval> given = approval.filter(it -> !it.end().hasPassed());
         approval = Optional.empty();
         checkBeforeStart();
@@ -297,7 +296,7 @@ public final class StoreGuard implements StoreListener, LogListener {
                             .filter(kind ->
                                     kind == ServerTrouble.Kind.STORE_FULL || kind == ServerTrouble.Kind.STORE_FAILED)
                             .isPresent();
-        } else if (!hasWriteFailed && untestedVersion().isEmpty()) {
+        } else if (!hasWriteFailed) {
             badRecords.add(bad.get());
         }
     }

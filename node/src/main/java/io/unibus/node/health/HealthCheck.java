@@ -25,7 +25,6 @@ public final class HealthCheck {
     private final Optional<BackupKeeper> backups;
     private final KnownDamage damage;
     private final InstantSource clock;
-    private final String serverVersion = NatsBinary.bundled().version();
 
     /**
      * The verdict together with the facts that it rests on, so that an answer which shows both agrees with itself.
@@ -77,7 +76,6 @@ public final class HealthCheck {
         census.untrimmedQueues().ifPresent(ofHost::add);
         tls.report().ifPresent(report -> ofHost.addAll(HostFindings.of(report, now)));
         backups.ifPresent(keeper -> ofHost.addAll(HostFindings.of(keeper.state())));
-        ofHost.addAll(HostFindings.ofServer(serverVersion));
         return new Report(
                 now,
                 Health.of(failedChecks, facts, histories, ofHost),

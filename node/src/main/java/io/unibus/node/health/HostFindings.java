@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** Finds the problems of a node's own disk, server, certificate and backups. */
+/** Finds the problems of a node's own disk, certificate and backups. */
 final class HostFindings {
     private static final long MIB = 1L << 20;
     /** The time that a backup may take before the one before it counts as overdue. */
@@ -27,16 +27,6 @@ final class HostFindings {
         return disk.free() < Math.min(disk.total() / 10, 2048 * MIB)
                 ? List.of(Finding.warning(Kind.DISK, text, advice))
                 : List.of();
-    }
-
-    static List<Finding> ofServer(String version) {
-        return StoreGuard.whyUnchecked(version).stream()
-                .map(clause -> Finding.warning(
-                        Kind.DISK,
-                        Sentences.of(clause) + " Backups are unchecked too.",
-                        "Use a unibus that knows this version, or one that is built with nats-server "
-                                + ReplicaFolder.TESTED_MINOR + "."))
-                .toList();
     }
 
     static List<Finding> of(NodeTls.Report tls, Instant now) {

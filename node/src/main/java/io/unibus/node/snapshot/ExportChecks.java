@@ -26,7 +26,7 @@ public final class ExportChecks {
     private final Consumer<String> warnings;
     private boolean hasWarned;
 
-    /** @param warnings is told once if the node cannot check the blocks of its version of nats-server, or after a failed write */
+    /** @param warnings is told once if the node cannot count its records after a failed write */
     public ExportChecks(Consumer<String> warnings) {
         this.warnings = warnings;
     }
@@ -78,7 +78,7 @@ public final class ExportChecks {
         try {
             Optional<DiskReport> report = check.run();
             for (String clause : report.map(DiskReport::unchecked).orElse(List.of())) {
-                if (!clause.endsWith(StoreGuard.UNTESTED) && !clause.equals(StoreGuard.UNCOUNTED)) {
+                if (!clause.equals(StoreGuard.UNCOUNTED)) {
                     throw new IOException(clause);
                 }
                 if (!hasWarned) {

@@ -271,28 +271,6 @@ final class StoreGuardIT {
         assertThat(directory.resolve("store/damaged/" + SMALL)).isDirectoryRecursivelyContaining("glob:**/1.blk");
     }
 
-    @Test
-    void filesOfALaterPatchReleaseAreChecked() throws Exception {
-        flip(file("KV_keys", "meta.inf"), 5);
-        StoreGuard guard = new StoreGuard(dataDir, InstantSource.system(), false, () -> "2.15.12");
-
-        guard.checkBeforeStart();
-
-        assertThat(guard.damage().entries()).extracting(DamageEntry::stream).containsExactly("KV_keys");
-    }
-
-    @Test
-    void filesOfAnUntestedServerAreLeftAlone() throws Exception {
-        flip(file("KV_keys", "meta.inf"), 5);
-        StoreGuard guard = new StoreGuard(dataDir, InstantSource.system(), false, () -> "2.99.0");
-
-        guard.beforeStart();
-
-        assertThat(guard.damage().entries()).isEmpty();
-        assertThat(guard.untestedVersion())
-                .hasValueSatisfying(clause -> assertThat(clause).contains("2.99.0 are not checked"));
-    }
-
     private static Path store() {
         return dataDir.resolve("jetstream");
     }

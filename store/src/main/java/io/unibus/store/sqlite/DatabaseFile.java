@@ -218,6 +218,7 @@ final class DatabaseFile {
 
     private void configureWriter(SqliteSession session) throws SQLException {
         session.execute("PRAGMA synchronous = FULL");
+        session.execute("PRAGMA fullfsync = ON"); // on macOS, a plain sync leaves the data in the disk's cache
         session.execute("PRAGMA foreign_keys = ON");
         session.execute("PRAGMA secure_delete = FAST"); // or a damaged pointer could lead to a row's earlier version
         session.execute("PRAGMA trusted_schema = OFF");

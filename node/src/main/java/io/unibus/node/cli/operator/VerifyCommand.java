@@ -171,7 +171,7 @@ public final class VerifyCommand extends BaseCommand implements Callable<Integer
         while (true) {
             try {
                 DiskReport checked = checkAndOrder(node, progress);
-                if (end.hasPassed() || checked.unchecked().stream().allMatch(it -> it.endsWith(StoreGuard.UNTESTED))) {
+                if (end.hasPassed() || checked.unchecked().isEmpty()) {
                     return repairs ? awaitRepair(node, checked) : checked;
                 }
             } catch (IOException e) {
