@@ -1,7 +1,7 @@
 package io.unibus.embeddednats;
 
-import java.io.IOException;
 import io.unibus.embeddednats.NatsServerException.Reason;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

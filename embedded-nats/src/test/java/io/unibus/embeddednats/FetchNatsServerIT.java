@@ -4,7 +4,6 @@ import static io.unibus.embeddednats.BuildMachine.program;
 import static io.unibus.embeddednats.BuildMachine.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.embeddednats.internal.ReplicaFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -122,6 +122,16 @@ public final class StopRecord {
         return checksum.getValue();
     }
 
+    /** Returns the names of the streams of which a file has changed or is gone. */
+    public List<String> changedStreams() {
+        return changed.keySet().stream()
+                .map(Path::of) // jetstream/ACCOUNT/streams/NAME/...
+                .filter(file -> file.getName(2).endsWith("streams"))
+                .map(file -> file.getName(3).toString())
+                .distinct()
+                .toList();
+    }
+
     /** Returns the faults of the blocks that were cut or deleted, by their numbers. */
     public Map<Long, String> shortenedBlocks(ReplicaFolder folder) {
         Map<Long, String> faults = new HashMap<>();

@@ -1,12 +1,12 @@
 package io.unibus.node.cluster;
 
-import java.io.IOException;
 import io.unibus.bootstrap.JoinNegotiation;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.internal.ReplicaFolder;
 import io.unibus.node.disk.DamageEntry;
 import io.unibus.node.disk.StoreGuard;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 

@@ -2,6 +2,8 @@ package io.unibus.node.damage;
 
 import io.nats.client.Connection;
 import io.unibus.bootstrap.ServerReport;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.node.bus.BusChild;
 import io.unibus.node.bus.NodeBus;
@@ -14,6 +16,7 @@ import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.disk.StreamKinds;
 import io.unibus.node.restart.StopCause;
 import io.unibus.node.restart.StopKeeper;
+import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.records.Bucket;
@@ -181,6 +184,22 @@ public final class DamageKeeper implements AutoCloseable {
     }
 
     /**
+     * Reports the streams that a node without a cluster has lost. Call it before the keepers create missing ones.
+     *
+     * @throws FatalException when they cannot be listed
+     */
+    public void findLostStreams(Store store) {
+        try {
+            guard.findLostAtStart(store::isDeleted);
+        } catch (IOException e) {
+            throw new FatalException(
+                    ExitCode.TRY_AGAIN,
+                    "the streams cannot be listed (" + e + "): check the disk, and start the node again",
+                    e);
+        }
+    }
+
+    /**
      * Begins to check the disk in the background.
      *
      * @param distrust makes the store read a stream again, if it has a view of it
@@ -199,6 +218,7 @@ public final class DamageKeeper implements AutoCloseable {
 
     private void checkEnds() throws InterruptedException {
         try {
+            guard.findLostStreams(stream -> false);
             truncations.look(stream -> false);
         } catch (IOException | StoreException | IllegalStateException unanswered) {
             log.debug("the ends of the streams cannot be checked: {}", unanswered.getMessage());
@@ -226,9 +246,7 @@ public final class DamageKeeper implements AutoCloseable {
         List<ServerReport> reports = servers.all();
         for (String stream : stalls.look(reports)) {
             boolean isKnown = guard.damage().find(stream).isPresent();
-            if (!isKnown
-                    && !guard.hasWriteFailed()
-                    && isCurrentForLeader(stream)) {
+            if (!isKnown && !guard.hasWriteFailed() && isCurrentForLeader(stream)) {
                 guard.found(stream, List.of(FileFault.withoutRecords("nats-server has stopped storing new records")));
             }
         }

@@ -54,18 +54,18 @@ final class DiskCheck {
         }
         Counter counter = new Counter(progress);
         try {
-                checkFolders(streams, counter, unchecked);
-                truncations.look(streams);
-                if (comparison.isPresent()) {
-                    if (guard.hasWriteFailed()) {
-                        unchecked.add(StoreGuard.UNCOUNTED);
-                    }
-                    List<ServerReport> reports = servers.all();
-                    compare(streams, reports, unchecked::add);
-                    truncations.doubted(reports).stream()
-                            .filter(streams)
-                            .forEach(stream ->
-                                    unchecked.add("the end of " + stream + " has gone back here, and may yet recover"));
+            checkFolders(streams, counter, unchecked);
+            truncations.look(streams);
+            if (comparison.isPresent()) {
+                if (guard.hasWriteFailed()) {
+                    unchecked.add(StoreGuard.UNCOUNTED);
+                }
+                List<ServerReport> reports = servers.all();
+                compare(streams, reports, unchecked::add);
+                truncations.doubted(reports).stream()
+                        .filter(streams)
+                        .forEach(stream ->
+                                unchecked.add("the end of " + stream + " has gone back here, and may yet recover"));
             }
         } catch (IOException e) {
             unchecked.add("the streams cannot be checked: " + e.getMessage());
@@ -89,6 +89,9 @@ final class DiskCheck {
 
     private void checkFolders(Predicate<String> streams, Counter counter, List<String> unchecked)
             throws IOException, InterruptedException {
+        // A stream that the server has dropped too is being replaced, as by an import.
+        guard.findLostStreams(stream ->
+                servers.own().filter(own -> own.streams().containsKey(stream)).isPresent());
         List<ReplicaFolder> all = ReplicaFolder.in(guard.store());
         guard.forgetAllBut(all);
         List<ReplicaFolder> folders = all.stream()
@@ -123,11 +126,12 @@ final class DiskCheck {
     private void forgetPastDamage(String stream, long first) {
         guard.damage()
                 .find(stream)
-                .filter(entry ->
-                        (entry.phase() == Phase.ACCEPTED && entry.summary().last() < first)
-                                || (comparison.isEmpty()
-                                        && guard.hasFoundSinceStart(stream)
-                                        && entry.faults().stream().allMatch(FileFault::isReadError)))
+                .filter(entry -> (entry.phase() == Phase.ACCEPTED
+                                && !entry.isOfWholeStream()
+                                && entry.summary().last() < first)
+                        || (comparison.isEmpty()
+                                && guard.hasFoundSinceStart(stream)
+                                && entry.faults().stream().allMatch(FileFault::isReadError)))
                 .ifPresent(guard.damage()::remove);
     }
 

@@ -30,8 +30,7 @@ final class RunawayWatch {
 
     /** Looks for the cause of an unanswered request. */
     void explainSilence() throws InterruptedException {
-        if (child.serverId().isEmpty()
-                || !rest.hasPassed()) {
+        if (child.serverId().isEmpty() || !rest.hasPassed()) {
             return;
         }
         long begun = System.nanoTime();

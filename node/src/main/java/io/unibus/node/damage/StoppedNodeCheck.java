@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Checks the data directory of a node that does not run. Changes nothing. */
@@ -19,19 +18,26 @@ public final class StoppedNodeCheck {
 
     private StoppedNodeCheck() {}
 
-    /** Reads all files. The caller keeps nodes out of the directory meanwhile. */
+    /**
+     * Reads all files. The caller keeps nodes out of the directory meanwhile.
+     *
+     * @throws io.unibus.cli.program.FatalException when a node would refuse the directory
+     */
     public static DiskReport run(Path dataDir, CheckProgress progress) throws IOException, InterruptedException {
         StoreGuard guard = new StoreGuard(dataDir, InstantSource.system());
         List<ReplicaFolder> folders = ReplicaFolder.in(guard.store());
         boolean isReplicated = folders.stream().anyMatch(ReplicaFolder::isRaft);
         Path database = dataDir.resolve(DamageEntry.DATABASE);
         if (!isReplicated && Files.exists(database)) {
+            List<String> faults = NodeStore.faultsOf(database);
             guard.damage()
                     .add(
                             DamageEntry.DATABASE,
-                            NodeStore.faultsOf(database).stream()
-                                    .map(FileFault::withoutRecords)
-                                    .toList());
+                            faults.stream().map(FileFault::withoutRecords).toList());
+            if (faults.isEmpty()) {
+                NodeStore.requirePaired(dataDir);
+            }
+            guard.checkStoppedInventory(room -> !faults.isEmpty() || NodeStore.hasRoom(database, room));
         }
         DiskCheck.Counter counter = new DiskCheck.Counter(progress);
         for (ReplicaFolder folder : folders) {

@@ -1,8 +1,8 @@
 package io.unibus.node.disk;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.protocol.JsonObject;

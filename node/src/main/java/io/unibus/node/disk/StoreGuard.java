@@ -1,10 +1,8 @@
 package io.unibus.node.disk;
 
 import io.unibus.cli.program.FatalException;
-import java.io.InterruptedIOException;
 import io.unibus.embeddednats.LogLine;
 import io.unibus.embeddednats.LogListener;
-import io.unibus.embeddednats.NatsBinary;
 import io.unibus.embeddednats.ServerTrouble;
 import io.unibus.embeddednats.StoreListener;
 import io.unibus.embeddednats.internal.BlockScan;
@@ -13,12 +11,17 @@ import io.unibus.embeddednats.internal.ReadListener;
 import io.unibus.embeddednats.internal.ReplicaFolder;
 import io.unibus.embeddednats.internal.StopRecord;
 import io.unibus.node.disk.DamageEntry.Phase;
+import io.unibus.protocol.RoomId;
+import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.Deadline;
+import io.unibus.streams.history.stream.StreamNames;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -48,11 +51,16 @@ public final class StoreGuard implements StoreListener, LogListener {
     private final Path store;
     private final DamageFile damage;
     private final SetAsideArea setAside;
+    private final Optional<StreamInventory> inventory;
     private final AtomicBoolean isChecked = new AtomicBoolean();
     private final AtomicLong findings = new AtomicLong();
     private final AtomicLong repairs = new AtomicLong();
     private volatile Optional<Approval> approval = Optional.empty();
     private volatile boolean hasWriteFailed;
+
+    /** Tells whether a room was deleted; empty until the store is open. */
+    private volatile Optional<Predicate<RoomId>> deletedRooms = Optional.empty();
+
     private final Set<String> foundSinceStart = ConcurrentHashMap.newKeySet();
     private volatile Optional<ToIntFunction<String>> imperfectOthers = Optional.empty();
     private volatile boolean hasStuckStream;
@@ -61,12 +69,14 @@ public final class StoreGuard implements StoreListener, LogListener {
     private record Approval(Set<String> streams, boolean isBack, Deadline end) {}
 
     public StoreGuard(Path dataDir, InstantSource clock) {
-        this(dataDir, clock, false);
+        this(dataDir, clock, false, true);
     }
 
-    public StoreGuard(Path dataDir, InstantSource clock, boolean keepsOriginals) {
+    /** @param isAlone whether no other node has copies of the streams */
+    public StoreGuard(Path dataDir, InstantSource clock, boolean keepsOriginals, boolean isAlone) {
         this.store = dataDir.resolve("jetstream");
         this.damage = new DamageFile(store, clock);
+        this.inventory = isAlone ? Optional.of(new StreamInventory(store)) : Optional.empty();
         this.setAside = new SetAsideArea(store, keepsOriginals);
     }
 
@@ -154,6 +164,7 @@ public final class StoreGuard implements StoreListener, LogListener {
      */
     public void load() {
         damage.load();
+        inventory.ifPresent(StreamInventory::load);
     }
 
     /**
@@ -176,6 +187,10 @@ public final class StoreGuard implements StoreListener, LogListener {
             for (ReplicaFolder folder : folders) {
                 found(folder.stream(), check.beforeStart(folder));
             }
+            if (inventory.isPresent()) {
+                inventory.get().addStopped();
+                findLostStreams(stream -> true);
+            }
             isChecked.set(true);
         } catch (IOException e) {
             throw new IOException(
@@ -188,14 +203,57 @@ public final class StoreGuard implements StoreListener, LogListener {
         }
     }
 
-    /** Forgets the damage of streams that are gone. One that is being copied may not have a folder yet. */
+    /** Records the streams that were lost before the first child started. Call it before anything creates streams. */
+    public void findLostAtStart(Predicate<RoomId> isDeleted) throws IOException {
+        deletedRooms = Optional.of(isDeleted);
+        findLostStreams(stream -> true).forEach(foundSinceStart::remove); // no restart is needed for them
+    }
+
+    /**
+     * Notes the streams that exist, and records the loss of those that no longer do although their rooms do. Returns the lost ones.
+     *
+     * @param isExpected whether an absent stream should have its folder now
+     */
+    public List<String> findLostStreams(Predicate<String> isExpected) throws IOException {
+        if (inventory.isEmpty()) {
+            return List.of();
+        }
+        List<String> lost = new ArrayList<>();
+        for (String stream : inventory.get().findAbsent()) {
+            if (isOfDeletedRoom(stream)) {
+                inventory.get().remove(stream);
+            } else if (deletedRooms.isPresent()
+                    && isExpected.test(stream)
+                    && ReplicaFolder.of(stream, store).isEmpty()) {
+                damage.find(stream).ifPresent(damage::remove); // its ranges and its acceptance were of the lost stream
+                found(stream, List.of(DamageEntry.GONE));
+                inventory.get().remove(stream);
+                lost.add(stream);
+            }
+        }
+        inventory.get().save();
+        return lost;
+    }
+
+    private boolean isOfDeletedRoom(String stream) {
+        try {
+            return deletedRooms
+                    .flatMap(isDeleted -> StreamNames.roomOf(stream).filter(isDeleted))
+                    .isPresent();
+        } catch (StoreException e) { // if it was, its finding is forgotten later
+            return false;
+        }
+    }
+
+    /** Forgets the damage of streams that were deleted. One that is being copied, or was lost, may not have a folder yet. */
     public void forgetAllBut(List<ReplicaFolder> folders) {
         Set<String> present = folders.stream().map(ReplicaFolder::stream).collect(Collectors.toSet());
         damage.entries().stream()
                 .filter(entry -> entry.phase() != Phase.COPYING
                         && setAside.copiesOf(entry.stream()).isEmpty()
                         && !entry.stream().equals(DamageEntry.DATABASE)
-                        && !present.contains(entry.stream()))
+                        && !present.contains(entry.stream())
+                        && (!entry.isOfWholeStream() || isOfDeletedRoom(entry.stream())))
                 .forEach(damage::remove);
     }
 
@@ -207,6 +265,16 @@ public final class StoreGuard implements StoreListener, LogListener {
             damage.add(folder.stream(), check.whole(folder, listener));
         }
         return damage.entries();
+    }
+
+    /** Adds the lost streams of a stopped single node to the known damage. Writes nothing. */
+    public void checkStoppedInventory(Predicate<RoomId> exists) throws IOException {
+        load();
+        StreamInventory known = inventory.orElseThrow();
+        known.addStopped();
+        known.findAbsent().stream()
+                .filter(stream -> StreamNames.roomOf(stream).stream().allMatch(exists))
+                .forEach(stream -> damage.add(stream, List.of(DamageEntry.GONE)));
     }
 
     /**
@@ -268,6 +336,10 @@ public final class StoreGuard implements StoreListener, LogListener {
         try {
             if (Files.isDirectory(store)) {
                 StopRecord.write(store, wasOrderly && !hasWriteFailed);
+                if (inventory.isPresent()) {
+                    inventory.get().findAbsent();
+                    inventory.get().save();
+                }
             }
         } catch (IOException e) {
             log.info("the files of nats-server cannot be listed for its next start: {}", e.toString());

@@ -17,6 +17,13 @@ public final class StreamKinds {
         return stream.startsWith("KV_");
     }
 
+    /** Returns whether a stream holds the messages, jobs or files of rooms. */
+    static boolean isOfRooms(String stream) {
+        return StreamNames.roomOf(stream).isPresent()
+                || StreamNames.shardOf(stream).isPresent()
+                || StreamNames.OF_FILES.contains(stream);
+    }
+
     /** Returns whether a loss could admit a revoked user or a removed member, so that nobody may accept it. */
     public static boolean decidesAccess(String stream) {
         return List.of(Bucket.USERS.stream(), Bucket.ROOMS.stream(), DamageEntry.DATABASE)

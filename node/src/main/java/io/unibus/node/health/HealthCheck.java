@@ -1,7 +1,6 @@
 package io.unibus.node.health;
 
 import io.unibus.bootstrap.health.ClusterState;
-import io.unibus.embeddednats.NatsBinary;
 import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;

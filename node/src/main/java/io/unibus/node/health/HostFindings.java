@@ -1,8 +1,6 @@
 package io.unibus.node.health;
 
-import io.unibus.embeddednats.internal.ReplicaFolder;
 import io.unibus.node.backup.BackupState;
-import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.health.Finding.Kind;
 import io.unibus.node.tls.NodeTls;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.OpenFiles;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
 import io.unibus.store.UserLookup;
 import io.unibus.store.UserStore;
@@ -14,10 +15,12 @@ import io.unibus.store.jetstream.JetStreamStore;
 import io.unibus.store.jetstream.JetStreamStoreOptions;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.sqlite.DatabaseCheck;
+import io.unibus.store.sqlite.PairedStreams;
 import io.unibus.store.sqlite.SqliteLibrary;
 import io.unibus.store.sqlite.SqliteStore;
 import io.unibus.store.sqlite.SqliteUserLookup;
 import io.unibus.store.transfer.MigrationMarker;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +70,45 @@ public final class NodeStore {
      * @throws FatalException when it cannot be opened; the message says what to do
      */
     public static Store open(Path dataDir, Duration opTimeout) {
-        return open(dataDir, database -> SqliteStore.open(database, opTimeout));
+        return open(dataDir, database -> SqliteStore.open(database, streamsIn(dataDir), opTimeout));
+    }
+
+    /**
+     * Checks a database beside an empty folder of streams, before a server fills that. It is all that shows the loss of the streams
+     * of an earlier release.
+     *
+     * @throws FatalException when the database has had streams
+     */
+    public static void requireStreams(Path dataDir, Duration opTimeout) {
+        if (Files.exists(dataDir.resolve("unibus.db")) && streamsIn(dataDir).isEmpty()) {
+            open(dataDir, opTimeout).close();
+        }
+    }
+
+    /**
+     * Checks that the database and the streams in a data directory belong together. Changes nothing.
+     *
+     * @throws FatalException when they do not
+     */
+    public static void requirePaired(Path dataDir) {
+        try {
+            DatabaseCheck.requirePaired(dataDir.resolve("unibus.db"), streamsIn(dataDir));
+        } catch (StoreUnusableException e) {
+            throw new FatalException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static PairedStreams streamsIn(Path dataDir) {
+        Path store = dataDir.resolve("jetstream");
+        // Streams beside buckets belong to those.
+        return new PairedStreams(store, () -> hasStreams(store, "HISTORY") && !hasStreams(store, "CONTROL"));
+    }
+
+    private static boolean hasStreams(Path store, String account) {
+        String[] streams = store.resolve("jetstream/" + account + "/streams")
+                .toFile()
+                .list((folder, name) -> !name.startsWith("."));
+        return streams != null && streams.length > 0;
     }
 
     /**
@@ -109,6 +150,10 @@ public final class NodeStore {
     /** Returns clauses that say what is damaged in a database; none if it is whole. */
     public static List<String> faultsOf(Path database) {
         return DatabaseCheck.faultsOf(database);
+    }
+
+    public static boolean hasRoom(Path database, RoomId room) {
+        return DatabaseCheck.hasRoom(database, room);
     }
 
     /** Makes a store read a stream again, if it has a view of it. */

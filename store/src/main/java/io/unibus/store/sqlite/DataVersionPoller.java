@@ -33,6 +33,7 @@ final class DataVersionPoller implements AutoCloseable {
     private final TransactionWriter writer;
     private final AccessListener listener;
     private final ChangeTail tail;
+    private final Runnable eachSecond;
     private final Semaphore wakes = new Semaphore(0);
     private final AtomicBoolean written = new AtomicBoolean();
     private volatile boolean closed;
@@ -43,10 +44,11 @@ final class DataVersionPoller implements AutoCloseable {
     private boolean checkpointFails;
     private boolean fileIsMarked;
 
-    DataVersionPoller(TransactionWriter writer, AccessListener listener, ChangeTail tail) {
+    DataVersionPoller(TransactionWriter writer, AccessListener listener, ChangeTail tail, Runnable eachSecond) {
         this.writer = writer;
         this.listener = listener;
         this.tail = tail;
+        this.eachSecond = eachSecond;
     }
 
     /** Starts the thread, unless it was started already. */
@@ -96,6 +98,7 @@ final class DataVersionPoller implements AutoCloseable {
     private void run() {
         LockDeadline next = LockDeadline.in(Duration.ZERO);
         LockDeadline checkpoint = next;
+        LockDeadline second = next;
         boolean hasNews = true;
         try {
             while (true) {
@@ -108,6 +111,10 @@ final class DataVersionPoller implements AutoCloseable {
                 hasNews = (hasNews || last) && !reportNew();
                 if (last) {
                     return;
+                }
+                if (second.hasPassed()) {
+                    eachSecond.run();
+                    second = LockDeadline.in(Duration.ofSeconds(1));
                 }
                 if (checkpoint.hasPassed()) {
                     checkpoint();

@@ -1,5 +1,6 @@
 package io.unibus.store.sqlite;
 
+import io.unibus.protocol.RoomId;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -51,6 +52,37 @@ public final class DatabaseCheck {
             faults.add("SQLite cannot read it: " + e.getMessage());
         }
         return faults.stream().map(SqliteErrors::printable).toList();
+    }
+
+    /**
+     * Checks that a database belongs to the streams beside it.
+     *
+     * @throws io.unibus.store.errors.StoreUnusableException when the streams are missing, or one is older than the other
+     */
+    public static void requirePaired(Path database, PairedStreams streams) {
+        read(database, session -> {
+            new PairingCheck(streams, new SqliteErrors(database)).run(session);
+            return true;
+        });
+    }
+
+    public static boolean hasRoom(Path database, RoomId room) {
+        return read(database, session -> session.exists("SELECT 1 FROM rooms WHERE room_id = ?", room.value()));
+    }
+
+    private static <T> T read(Path database, TransactionWriter.Work<T> query) {
+        Path path = database.toAbsolutePath().normalize();
+        SqliteErrors errors = new SqliteErrors(path);
+        try {
+            SqliteSession session = new DatabaseFile(path, errors, LOCK_TIMEOUT).connectToCheck();
+            try {
+                return query.run(session);
+            } finally {
+                session.close();
+            }
+        } catch (SQLException e) {
+            throw errors.notCommitted(e);
+        }
     }
 
     /** Gives each query a transaction of its own, since no checkpoint can pass one. */

@@ -53,12 +53,18 @@ final class DatabaseFile {
 
     /** Opens the file for writing. Creates it if necessary, checks it and brings its schema up to date. */
     SqliteSession prepare() {
+        return prepare(session -> {});
+    }
+
+    /** @param check may refuse the file before it is changed */
+    SqliteSession prepare(Setup check) {
         createPrivately();
         requireOwnLog();
         Object found = fileKey(path);
         SqliteSession prepared = open(session -> {
             SqliteSchema.requireOurs(session, errors);
             checkIfSmall(session);
+            check.run(session);
             makePrivate();
             useWriteAheadLog(session);
             configureWriter(session);
@@ -315,7 +321,7 @@ final class DatabaseFile {
         }
     }
 
-    private interface Setup {
+    interface Setup {
         void run(SqliteSession session) throws SQLException;
     }
 }

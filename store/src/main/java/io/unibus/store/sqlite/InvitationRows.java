@@ -59,6 +59,7 @@ final class InvitationRows {
         Outcome<RegisteredInvitation> outcome = decision.apply(before);
         if (outcome instanceof Outcome.Done<RegisteredInvitation> done && !before.equals(Optional.of(done.value()))) {
             put(session, done.value());
+            DatabaseMark.countInvitation(session);
         }
         return outcome;
     }

@@ -343,7 +343,7 @@ final class SqliteSchema {
         return hasColumn(session, "users", "checksum") || hasColumn(session, "rooms", "checksum");
     }
 
-    private static boolean hasColumn(SqliteSession session, String table, String column) throws SQLException {
+    static boolean hasColumn(SqliteSession session, String table, String column) throws SQLException {
         return session.exists("SELECT 1 FROM pragma_table_info(?) WHERE name = ?", table, column);
     }
 
@@ -419,6 +419,9 @@ final class SqliteSchema {
             for (String statement : migration) {
                 session.execute(statement);
             }
+        }
+        if (version == 0) {
+            DatabaseMark.identify(session);
         }
         session.execute("PRAGMA application_id = " + APPLICATION_ID);
         session.execute("PRAGMA user_version = " + (version + 1));

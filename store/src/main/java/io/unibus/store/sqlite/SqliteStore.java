@@ -49,13 +49,17 @@ public final class SqliteStore implements Store {
     private final AccessListeners listeners = new AccessListeners();
     private final ChangeTail tail;
     private final DataVersionPoller poller;
+    private final Optional<PairingRecorder> pairing;
 
-    private SqliteStore(TransactionWriter writer, ReadConnections readers, RecordCache cache) {
+    private SqliteStore(
+            TransactionWriter writer, ReadConnections readers, RecordCache cache, Optional<PairingRecorder> pairing) {
         this.writer = writer;
         this.readers = readers;
         this.cache = cache;
         this.tail = new ChangeTail(readers);
-        this.poller = new DataVersionPoller(writer, listeners, tail);
+        this.pairing = pairing;
+        this.poller =
+                new DataVersionPoller(writer, listeners, tail, () -> pairing.ifPresent(PairingRecorder::recordRun));
     }
 
     /**
@@ -70,14 +74,39 @@ public final class SqliteStore implements Store {
      *     disk is full
      */
     public static SqliteStore open(Path file, Duration operationTimeout) {
+        return open(file, Optional.empty(), operationTimeout);
+    }
+
+    /**
+     * Opens the store of a node like {@link #open(Path, Duration)}, and notes its state beside its streams: when it is closed, and each
+     * second once it has a listener.
+     *
+     * @throws io.unibus.store.errors.StoreUnusableException also when the file or the streams are missing, or older than the other
+     */
+    public static SqliteStore open(Path file, PairedStreams streams, Duration operationTimeout) {
+        return open(file, Optional.of(streams), operationTimeout);
+    }
+
+    private static SqliteStore open(Path file, Optional<PairedStreams> streams, Duration operationTimeout) {
         Path path = file.toAbsolutePath().normalize();
         SqliteErrors errors = new SqliteErrors(path);
         DatabaseFile database = new DatabaseFile(path, errors, operationTimeout);
-        TransactionWriter writer = new TransactionWriter(database, errors, operationTimeout, database.prepare());
+        Optional<PairingCheck> check = streams.map(folder -> new PairingCheck(folder, errors));
+        check.ifPresent(pair -> pair.requireDatabase(path));
+        SqliteSession prepared = database.prepare(session -> {
+            if (check.isPresent()) {
+                check.get().run(session);
+            }
+        });
+        TransactionWriter writer = new TransactionWriter(database, errors, operationTimeout, prepared);
         ReadConnections readers = new ReadConnections(database, errors, operationTimeout);
         RecordCache cache = new RecordCache(database, errors, operationTimeout, readers, writer);
         writer.onBegin(cache::transactionBegun);
-        return new SqliteStore(writer, readers, cache);
+        return new SqliteStore(
+                writer,
+                readers,
+                cache,
+                streams.map(folder -> new PairingRecorder(folder, check.orElseThrow(), writer, readers)));
     }
 
     /** Returns the writer, for tests. */
@@ -302,6 +331,7 @@ public final class SqliteStore implements Store {
     @Override
     public void close() {
         poller.close();
+        pairing.ifPresent(PairingRecorder::record);
         cache.close();
         readers.close();
         writer.close();

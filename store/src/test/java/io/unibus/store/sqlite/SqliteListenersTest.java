@@ -127,7 +127,8 @@ final class SqliteListenersTest {
         broken.close();
         TransactionWriter writer = new TransactionWriter(database, errors, HangLimit.DURATION, broken);
         try (SqliteStore other = SqliteStore.open(file, HangLimit.DURATION);
-                DataVersionPoller poller = new DataVersionPoller(writer, recorder, new ChangeTail(other.readers()))) {
+                DataVersionPoller poller =
+                        new DataVersionPoller(writer, recorder, new ChangeTail(other.readers()), () -> {})) {
             poller.start();
             recorder.awaitAny(HangLimit.DURATION);
             recorder.forget();

@@ -275,6 +275,8 @@ final class SqliteStoreTest {
             TransactionWriter writer = store.writer();
             assertThat(writer.<Long>write(session -> session.number("PRAGMA synchronous")))
                     .isEqualTo(2);
+            assertThat(writer.<Long>write(session -> session.number("PRAGMA fullfsync")))
+                    .isEqualTo(1);
             assertThat(writer.<Long>write(session -> session.number("PRAGMA foreign_keys")))
                     .isEqualTo(1);
             assertThat(store.readers().<Long>read(session -> session.number("PRAGMA query_only")))

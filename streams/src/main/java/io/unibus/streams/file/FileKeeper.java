@@ -51,6 +51,7 @@ final class FileKeeper implements AutoCloseable {
     private void keep() {
         boolean hasFiles = hasFiles();
         if (hasFiles && cluster.leads().getAsBoolean()) {
+            storage.replaceLostChunks(cluster.replicas().getAsInt());
             sweep.run(clock.earliest());
             storage.raiseReplicas(cluster.replicas().getAsInt());
         } else if (hasFiles) {

@@ -110,6 +110,13 @@ public final class FileStreams {
         exists = true;
     }
 
+    /** Replaces the stream of chunks after its loss, so that downloads learn of that, and uploads work again. */
+    void replaceLostChunks(int replicas) {
+        if (damage.lossOf(StreamNames.FILE_CHUNKS).isPresent() && !chunks.exists()) {
+            create(replicas);
+        }
+    }
+
     void raiseReplicas(int wanted) {
         for (String name : StreamNames.OF_FILES) {
             if (wanted > 1 && client.status(name, limit).replicas() < wanted) {

@@ -198,7 +198,7 @@ final class FakeHistoryStreams implements HistoryStreams {
     }
 
     @Override
-    public Creation createLog(RoomId room, HistoryPolicy policy, int replicas, Duration limit) {
+    public Creation createLog(RoomId room, HistoryPolicy policy, long first, int replicas, Duration limit) {
         throw new UnsupportedOperationException("queues are tested with a server");
     }
 

@@ -18,7 +18,6 @@ import io.unibus.node.damage.DiskRequest;
 import io.unibus.node.damage.DiskRequest.Action;
 import io.unibus.node.damage.ServerSurveys;
 import io.unibus.node.damage.StoppedNodeCheck;
-import io.unibus.node.disk.StoreGuard;
 import io.unibus.node.disk.StreamFolder;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.store.errors.StoreException;

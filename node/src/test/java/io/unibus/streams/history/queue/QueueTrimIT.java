@@ -69,7 +69,7 @@ final class QueueTrimIT {
     private static TestQueue create() {
         TestQueue created = new TestQueue(account, new RoomId("q" + ++rooms));
         created.streams.createQueue(created.room, 1, HangLimit.DURATION);
-        created.streams.createLog(created.room, TestQueue.POLICY, 1, HangLimit.DURATION);
+        created.streams.createLog(created.room, TestQueue.POLICY, 1, 1, HangLimit.DURATION);
         return created;
     }
 

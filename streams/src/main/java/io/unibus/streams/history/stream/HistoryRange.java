@@ -1,5 +1,6 @@
 package io.unibus.streams.history.stream;
 
+import io.unibus.streams.damage.StreamLoss;
 import io.unibus.streams.jetstream.StreamStatus;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -23,5 +24,10 @@ public record HistoryRange(long first, long last) {
      */
     public static long firstAfterLoss() {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    }
+
+    /** Returns the first position of the history that replaces one whose loss is known. */
+    public static long firstAfter(StreamLoss loss) {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, loss.foundAt());
     }
 }

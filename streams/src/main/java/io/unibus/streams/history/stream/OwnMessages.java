@@ -17,6 +17,12 @@ public record OwnMessages(HistoryStreams streams, RoomId room) implements Histor
 
     @Override
     public Optional<HistoryRange> lostBefore(HistoryRange range) {
+        if (streams.damage()
+                .lossOf(BusSubjects.historyStream(room))
+                .filter(loss -> HistoryRange.firstAfter(loss) == range.first())
+                .isPresent()) {
+            return Optional.of(new HistoryRange(1, range.first() - 1));
+        }
         return damage().loss()
                 .filter(loss -> loss.last() >= range.first() - 1)
                 .map(loss -> new HistoryRange(Math.max(1, loss.first()), range.first() - 1))
