@@ -7,7 +7,7 @@ import io.unibus.store.Store;
 import io.unibus.store.kv.Deadline;
 import io.unibus.streams.history.stream.HistoryReader;
 import io.unibus.streams.history.stream.HistoryStreams;
-import io.unibus.streams.history.stream.StreamAges;
+import io.unibus.streams.jetstream.StreamAges;
 import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.NodeClock;

@@ -115,8 +115,12 @@ public final class JetStreamClient {
         return describeAll(limit, StreamInfo::getConfiguration);
     }
 
-    /** Returns a description of each stream by its name. A stream without a leader may be missing. */
-    public <T> Map<String, T> describeAll(Duration limit, Function<StreamInfo, T> description) {
+    /** Returns the ages in each stream by its name. A stream without a leader may be missing. */
+    public Map<String, StreamAges> ages(Duration limit) {
+        return describeAll(limit, StreamAges::of);
+    }
+
+    private <T> Map<String, T> describeAll(Duration limit, Function<StreamInfo, T> description) {
         return requests.manage(limit, JetStreamManagement::getStreams).stream()
                 .collect(Collectors.toMap(
                         stream -> stream.getConfiguration().getName(), description, (earlier, later) -> later));

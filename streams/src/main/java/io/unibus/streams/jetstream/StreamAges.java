@@ -1,4 +1,4 @@
-package io.unibus.streams.history.stream;
+package io.unibus.streams.jetstream;
 
 import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.Replica;
