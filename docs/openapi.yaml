@@ -36,6 +36,9 @@ info:
     seconds in `Retry-After`, and sign each attempt anew. 503 `store-migrated` means that nothing was written, and that this node accepts no more writes:
     the control plane was migrated to a cluster, so use its nodes. 503 `outcome-unknown` means that the write may or may not have
     happened: read before you retry.
+
+    **Restores.** The header `Unibus-Generation` of a response is `INSTALLATION.NUMBER`. The number is the time of the last import in milliseconds
+    since 1970, or 0. If a request has that header with a higher number for the same installation, any path answers 503 `generation-superseded` and does nothing.
 servers:
   - url: http://127.0.0.1:8420
 security:
@@ -454,6 +457,9 @@ paths:
                 Ascending ranges of sequences that a damaged disk may have lost, such as `4-6,9-9`; absent without any. The page covers
                 them, except that the first range can end directly before `Unibus-First-Sequence`.
               schema: { type: string }
+            Unibus-Restored-Sequence:
+              description: The last sequence that the last import has brought; absent if there was none. Later sequences may have been used before it.
+              schema: { type: integer, format: int64 }
             Unibus-Shared-History:
               description: Present if the history shares a stream. It is `full` while the node drops new messages for lack of space.
               schema: { type: string, enum: [open, full] }

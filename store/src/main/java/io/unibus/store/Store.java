@@ -106,6 +106,11 @@ public interface Store extends UserStore {
     /** Returns the numbers of users and rooms. */
     RecordCounts counts();
 
+    /** Returns the last import as far as it is known now. Never waits, and is current once a user of that import was read. */
+    default LastImport lastImport() {
+        return LastImport.NONE;
+    }
+
     /**
      * Notifies a listener of endpoints whose access may have changed, whichever store or process made the change, soon
      * after the change can be read here. Listeners are never removed; they end with the store.

@@ -15,6 +15,7 @@ import io.unibus.node.http.routes.HttpMetrics;
 import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.node.tls.NodeTls;
 import java.security.SecureRandom;
+import io.unibus.protocol.Generation;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -59,9 +60,17 @@ public final class HttpModule {
             LongSupplier nanoTime,
             InstantSource wallClock,
             NodeConfig config) {
+        String installation = bus.child().installation();
         BusUpgrade upgrade = new BusUpgrade(bus, config, new SpliceBudget(), HttpLimits.DEFAULT);
         return new RequestDispatcher(
-                routes, upgrade, metrics, nanoTime, wallClock, HttpLimits.DEFAULT, maxReadAge(config));
+                routes,
+                () -> new Generation(installation, routes.generation()),
+                upgrade,
+                metrics,
+                nanoTime,
+                wallClock,
+                HttpLimits.DEFAULT,
+                maxReadAge(config));
     }
 
     /**

@@ -42,6 +42,7 @@ import io.unibus.node.overview.StoreOverview;
 import io.unibus.node.overview.UsageReader;
 import io.unibus.node.restart.StopKeeper;
 import io.unibus.node.tls.NodeTls;
+import io.unibus.protocol.Generation;
 import io.unibus.store.Store;
 import io.unibus.streams.file.FileCluster;
 import io.unibus.streams.file.FileIndex;
@@ -224,6 +225,7 @@ public final class ServerParts {
                 Optional.empty(),
                 new RequestDispatcher(
                         routes,
+                        () -> new Generation("test", 0),
                         new BusUpgrade(bus, config, splices, limits),
                         metrics,
                         System::nanoTime,

@@ -16,6 +16,7 @@ import io.unibus.store.AccessListener;
 import io.unibus.store.ChangeListener;
 import io.unibus.store.ChangePosition;
 import io.unibus.store.ChangeSource;
+import io.unibus.store.LastImport;
 import io.unibus.store.LinkPage;
 import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
@@ -204,6 +205,11 @@ public final class JetStreamStore implements Store {
     @Override
     public Optional<User> findUser(Endpoint endpoint) {
         return read(USERS, () -> users.find(endpoint).map(held -> held.value().user()));
+    }
+
+    @Override
+    public LastImport lastImport() {
+        return users.lastImport();
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.unibus.store.AccessListener;
 import io.unibus.store.AccessListeners;
 import io.unibus.store.ChangeListener;
 import io.unibus.store.ChangeSource;
+import io.unibus.store.LastImport;
 import io.unibus.store.PageRequest;
 import io.unibus.store.StoreChange;
 import io.unibus.store.kv.BucketEntry;
@@ -42,6 +43,11 @@ final class UserView implements EntryListener {
     /** Reports changes. Always lock it before this view. */
     private final ChangeReporter<Endpoint, PackedUser> reporter =
             new ChangeReporter<>(ChangeSource.USERS, new UserComparison());
+
+    private LastImport.Reader imports = new LastImport.Reader();
+
+    /** Stays while the bucket is read again, so that peers do not take this node for an old host. */
+    private volatile LastImport lastImport = LastImport.NONE;
 
     private long applied;
     private int activeAdmins;
@@ -182,6 +188,9 @@ final class UserView implements EntryListener {
         if (BucketKeys.isTakenHandle(entry.key())) {
             handles.take(entry.key(), applied);
         }
+        if (BucketKeys.isImportPart(entry.key())) {
+            addImportPart(entry);
+        }
         if (BucketKeys.isInvitation(entry.key())) {
             invitations.apply(entry);
             return List.of();
@@ -199,6 +208,19 @@ final class UserView implements EntryListener {
             changes.addAny();
             return List.of();
         }
+    }
+
+    private void addImportPart(BucketEntry entry) {
+        try {
+            imports.add(entry.value());
+            lastImport = imports.whole().generation() == 0 ? lastImport : imports.whole();
+        } catch (MalformedException e) { // as that of a deleted key. The users are served without it
+            imports = new LastImport.Reader();
+        }
+    }
+
+    LastImport lastImport() {
+        return lastImport;
     }
 
     private List<StoreChange> putUser(Endpoint endpoint, BucketEntry entry, boolean wasUnreadable) {

@@ -22,6 +22,7 @@ public final class BucketKeys {
     private static final String LINK = "link.";
     private static final String TAKEN_HANDLE = "_handle.";
     private static final String INVITATION = "_invitation.";
+    private static final String IMPORT = "_import.";
     private static final char ESCAPE = '=';
 
     private BucketKeys() {}
@@ -128,6 +129,15 @@ public final class BucketKeys {
 
     public static InvitationId parseInvitation(String key) {
         return new InvitationId(after(INVITATION, key));
+    }
+
+    /** Returns the key of a part of the last import. */
+    public static String importPart(int index) {
+        return IMPORT + index;
+    }
+
+    public static boolean isImportPart(String key) {
+        return key.startsWith(IMPORT);
     }
 
     public static String member(RoomId room, Endpoint endpoint) {

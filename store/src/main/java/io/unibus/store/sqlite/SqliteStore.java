@@ -17,6 +17,7 @@ import io.unibus.store.AccessListeners;
 import io.unibus.store.ChangeListener;
 import io.unibus.store.ChangePosition;
 import io.unibus.store.ChangeSource;
+import io.unibus.store.LastImport;
 import io.unibus.store.LinkPage;
 import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
@@ -26,6 +27,7 @@ import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import io.unibus.store.errors.OutcomeUnknownException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,9 +52,11 @@ public final class SqliteStore implements Store {
     private final ChangeTail tail;
     private final DataVersionPoller poller;
     private final Optional<PairingRecorder> pairing;
+    private final LastImport lastImport;
 
     private SqliteStore(
-            TransactionWriter writer, ReadConnections readers, RecordCache cache, Optional<PairingRecorder> pairing) {
+            TransactionWriter writer, ReadConnections readers, RecordCache cache, LastImport lastImport, Optional<PairingRecorder> pairing) {
+        this.lastImport = lastImport;
         this.writer = writer;
         this.readers = readers;
         this.cache = cache;
@@ -89,6 +93,7 @@ public final class SqliteStore implements Store {
 
     private static SqliteStore open(Path file, Optional<PairedStreams> streams, Duration operationTimeout) {
         Path path = file.toAbsolutePath().normalize();
+        LastImport lastImport = Files.isRegularFile(path) ? LastImportFile.read(path) : LastImport.NONE;
         SqliteErrors errors = new SqliteErrors(path);
         DatabaseFile database = new DatabaseFile(path, errors, operationTimeout);
         Optional<PairingCheck> check = streams.map(folder -> new PairingCheck(folder, errors));
@@ -106,7 +111,13 @@ public final class SqliteStore implements Store {
                 writer,
                 readers,
                 cache,
+                lastImport,
                 streams.map(folder -> new PairingRecorder(folder, check.orElseThrow(), writer, readers)));
+    }
+
+    @Override
+    public LastImport lastImport() {
+        return lastImport;
     }
 
     /** Returns the writer, for tests. */

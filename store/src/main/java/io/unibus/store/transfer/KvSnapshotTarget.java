@@ -5,6 +5,7 @@ import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
+import io.unibus.store.LastImport;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.jetstream.RoomDeletion;
 import io.unibus.store.kv.BatchPut;
@@ -39,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -274,6 +276,34 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
                     null);
         }
         RoomDeletion.purge(writer, room);
+    }
+
+    /** Returns the generation of the last import that has begun to record itself; 0 if there was none. */
+    public long generation() {
+        return reader.readLeader(Bucket.USERS, BucketKeys.importPart(0))
+                .filter(entry -> !entry.deleted())
+                .map(entry -> LastImport.generationIn(entry.value()))
+                .orElse(0L);
+    }
+
+    /** Replaces the last import. It is in the bucket of the users, so that a node that knows a later user knows it too. */
+    public void putLastImport(LastImport last) {
+        List<byte[]> parts = last.toParts();
+        for (int index = 0; index < parts.size(); index++) {
+            String key = BucketKeys.importPart(index);
+            long revision = reader.readLeader(Bucket.USERS, key)
+                    .map(BucketEntry::revision)
+                    .orElse(0L);
+            byte[] part = parts.get(index);
+            OptionalLong put = BucketWriter.await(
+                    writer.put(Bucket.USERS, key, part, new Precondition.KeyAt(revision)), WRITE_TIMEOUT);
+            if (put.isEmpty()
+                    && reader.readLeader(Bucket.USERS, key)
+                            .filter(entry -> Arrays.equals(entry.value(), part))
+                            .isEmpty()) {
+                throw new StoreUnavailableException("another import runs at this moment. To do: try again.", null);
+            }
+        }
     }
 
     /** Returns the marker of a completed migration, if there is one. */

@@ -1,5 +1,6 @@
 package io.unibus.store.transfer;
 
+import io.unibus.store.LastImport;
 import io.unibus.store.snapshot.Comparison;
 import io.unibus.store.snapshot.Integrity;
 import io.unibus.store.snapshot.ProgressListener;
@@ -7,6 +8,7 @@ import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.snapshot.SnapshotManifest;
 import io.unibus.store.snapshot.SnapshotRecord;
 import io.unibus.store.snapshot.SnapshotSource;
+import io.unibus.store.sqlite.LastImportFile;
 import io.unibus.store.sqlite.MigrationMarkers;
 import io.unibus.store.sqlite.SqliteBackup;
 import io.unibus.store.sqlite.SqliteSnapshotSource;
@@ -305,6 +307,10 @@ public final class StoreMigration {
          */
         private void complete(SnapshotManifest manifest) {
             Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+            LastImport lastImport = LastImportFile.read(database);
+            if (lastImport.generation() > 0 && lastImport.generation() > target.generation()) {
+                target.putLastImport(lastImport); // or the peers of a restored node would refuse the cluster
+            }
             if (earlier.filter(marker -> marker.source().equals(manifest.digest()))
                     .isEmpty()) {
                 target.putMarker(new KvSnapshotTarget.Marker(manifest.digest(), manifest.count(), now));

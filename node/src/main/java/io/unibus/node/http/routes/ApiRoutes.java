@@ -106,6 +106,11 @@ public final class ApiRoutes {
         this.operations = operations;
     }
 
+    /** Returns the generation of the data behind the routes, without waiting. */
+    public long generation() {
+        return control.lastImport().generation();
+    }
+
     public List<Route> table() {
         return List.of(
                 user(
