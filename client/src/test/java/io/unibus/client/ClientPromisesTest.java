@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The promises of the client's manual, each in one short story of a {@link SimulatedWorld}. */
@@ -204,6 +205,117 @@ final class ClientPromisesTest {
             assertThat(reader.texts(room)).containsExactly("copied", "gone", "gone too", "one", "two", "three");
             assertThat(reader.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 2));
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestoreIsReportedAlthoughTheNewFramesHaveExpired(boolean isEncrypted) {
+        SimulatedRoom room = startIn(withHistory(isEncrypted));
+        say(alice, room, "copied");
+        room.history().copy();
+        say(alice, room, "gone", "gone too");
+        bob.stop();
+
+        world.restore(room);
+        world.time.pass(Duration.ofSeconds(5));
+        say(alice, room, "expired", "expired too", "kept");
+        room.history().trimTo(1);
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("copied", "gone", "gone too", "kept");
+        assertThat(bob.losses)
+                .containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 2), new MessageLoss(room.id(), EXPIRED, 2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void aRestoreIsReportedToAReaderThatHasPassedExpiredFrames(boolean isEncrypted, boolean isImport) {
+        SimulatedRoom room = startIn(withHistory(isEncrypted));
+        say(alice, room, "copied");
+        room.history().copy();
+        bob.stop();
+        say(alice, room, "expired", "expired too");
+        room.history().trimTo(0);
+        world.settle();
+        bob.stop();
+
+        restore(room, isImport);
+        say(alice, room, "one", "two", "three");
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("copied", "one", "two", "three");
+        assertThat(bob.losses)
+                .containsExactly(new MessageLoss(room.id(), EXPIRED, 2), new MessageLoss(room.id(), ROLLED_BACK, 2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void aRestoreIsReportedToAReaderThatWasKilledAfterItsLastFrame(boolean isEncrypted, boolean isImport) {
+        SimulatedRoom room = startIn(withHistory(isEncrypted));
+        say(alice, room, "copied");
+        room.history().copy();
+        var unused = alice.publish(room, "gone");
+        assertThat(world.time.passUntil(() -> bob.texts(room).contains("gone"), Duration.ofSeconds(5)))
+                .isTrue();
+        bob.kill();
+        world.time.pass(Duration.ofSeconds(5));
+
+        restore(room, isImport);
+        say(alice, room, "one", "two");
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("copied", "gone", "one", "two");
+        assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void aRestoreWithinOnePageIsReportedAlthoughNoRequestFails(boolean isEncrypted, boolean isImport) {
+        SimulatedRoom room = startIn(withHistory(isEncrypted));
+        bob.stop();
+        UnibusClient client = bob.startWithoutReaders();
+        room.history().copy();
+        say(alice, room, "abcdef".split(""));
+        StringBuilder read = new StringBuilder();
+
+        try (MessageHistory past = client.room(room.id()).history(From.beginning())) {
+            past.forEach(message -> {
+                if (read.append(message.text()).toString().equals("abcd")) {
+                    restore(room, isImport);
+                    say(alice, room, "123456".split(""));
+                }
+            });
+        }
+
+        assertThat(read).hasToString("abcd123456");
+        assertThat(bob.losses).contains(new MessageLoss(room.id(), ROLLED_BACK, 4));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestoreThatHasThePositionOfAReaderIsNoLoss(boolean hasExpired) {
+        SimulatedRoom room = startIn(withHistory(true));
+        say(alice, room, "copied");
+        bob.stop();
+        room.history().trimTo(hasExpired ? 0 : 1);
+        room.history().copy();
+        say(alice, room, "gone");
+
+        restore(room, true);
+        say(alice, room, "one");
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("copied", "one");
+        assertThat(bob.losses).isEmpty();
+    }
+
+    private void restore(SimulatedRoom room, boolean isImport) {
+        if (isImport) {
+            world.restore(room);
+        } else {
+            world.putCopyBack(room);
+        }
+        world.time.pass(Duration.ofSeconds(5));
     }
 
     @Test

@@ -25,8 +25,12 @@ final class InProcessResponse {
 
     /** Returns an answer with the time of its node. */
     static NodeAnswer dated(NodeAnswer answer, Instant time) {
+        return with(answer, "Date", DateTimeFormatter.RFC_1123_DATE_TIME.format(time.atOffset(ZoneOffset.UTC)));
+    }
+
+    static NodeAnswer with(NodeAnswer answer, String header, Object value) {
         Map<String, List<String>> fields = new HashMap<>(answer.head().headers());
-        fields.put("date", List.of(DateTimeFormatter.RFC_1123_DATE_TIME.format(time.atOffset(ZoneOffset.UTC))));
+        fields.put(header.toLowerCase(Locale.ROOT), List.of(value.toString()));
         return new NodeAnswer(new AnswerHead(answer.status(), true, fields), answer.body(), Optional.empty());
     }
 }

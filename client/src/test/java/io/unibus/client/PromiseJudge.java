@@ -156,10 +156,7 @@ final class PromiseJudge {
         long expired = 0;
         for (Entry entry : history.entries()) {
             boolean isDue = entry.isAccepted() && entry.position() > reader.after() && !isOfRemoved(entry, peer);
-            if (isDue
-                    && !wasGot(entry, got)
-                    && !mayHideRestore(entry, peer)
-                    && !reusesSkipped(entry, peer, reader, got)) {
+            if (isDue && !wasGot(entry, got)) {
                 require(history.everExpired().contains(entry), who + " never got " + entry + " " + texts(entry));
                 expired++;
             }
@@ -173,7 +170,7 @@ final class PromiseJudge {
         }
         Set<String> present = history.entries().stream().map(Entry::frameId).collect(Collectors.toSet());
         require(
-                got.keySet().stream().allMatch(entry -> present.contains(entry.frameId()) || isHidden(entry, peer))
+                got.keySet().stream().allMatch(entry -> present.contains(entry.frameId()))
                         || peer.reports(room.id(), MessageLoss.Cause.ROLLED_BACK)
                                         .count()
                                 > 0,
@@ -185,29 +182,6 @@ final class PromiseJudge {
         return got.entrySet().stream()
                 .anyMatch(read -> read.getKey().frameId().equals(entry.frameId())
                         && read.getValue().containsAll(texts(entry)));
-    }
-
-    private boolean mayHideRestore(Entry entry, SimulatedPeer peer) {
-        return history.sharesPosition(entry)
-                && (history.everExpired().contains(entry) || peer.unanchored.contains(entry.position()));
-    }
-
-    /** Returns whether a frame has the position of an earlier one that the reader has skipped as expired. */
-    private boolean reusesSkipped(Entry entry, SimulatedPeer peer, Reader reader, Map<Entry, Set<String>> got) {
-        boolean hasSkipped = reader.run().isPresent()
-                || peer.reports(room.id(), MessageLoss.Cause.EXPIRED).count() > 0
-                || peer.reports(room.id(), MessageLoss.Cause.ROLLED_BACK).count() > 0;
-        return hasSkipped
-                && history.everExpired().stream()
-                        .anyMatch(gone ->
-                                gone.position() == entry.position() && !gone.equals(entry) && !got.containsKey(gone));
-    }
-
-    private boolean isHidden(Entry discarded, SimulatedPeer peer) {
-        return history.everStored().stream()
-                .anyMatch(other -> other.position() == discarded.position()
-                        && !other.equals(discarded)
-                        && mayHideRestore(other, peer));
     }
 
     /** Returns whether a reader may have refused a frame as it came, since its sender was removed by then. */

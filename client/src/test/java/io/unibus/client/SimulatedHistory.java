@@ -52,6 +52,7 @@ final class SimulatedHistory {
     private int expired;
     private int copiedEntries;
     private int copiedExpired;
+    private long imported;
 
     SimulatedHistory(SimulatedTime time) {
         this.time = time;
@@ -116,9 +117,13 @@ final class SimulatedHistory {
         time.note("the history goes back to " + copiedEntries);
     }
 
-    /** Returns whether a frame has a position that another one had before or after a restore. */
-    boolean sharesPosition(Entry entry) {
-        return everStored.stream().anyMatch(other -> other.position() == entry.position() && !other.equals(entry));
+    /** Notes that an import has brought the present frames. */
+    void noteImport() {
+        imported = last();
+    }
+
+    long imported() {
+        return imported;
     }
 
     long first() {

@@ -13,6 +13,8 @@ import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.BusNodes;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Generation;
+import io.unibus.protocol.Headers;
 import io.unibus.protocol.RoomId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -43,6 +45,7 @@ final class SimulatedNode {
     private static final Duration LONGEST_REVOCATION = Duration.ofSeconds(1);
 
     private final SimulatedTime time;
+    private long generation;
     private final FakeRoutes routes = new FakeRoutes();
     private final Map<RoomId, SimulatedRoom> rooms = new LinkedHashMap<>();
     private final Map<RoomId, SimulatedQueue> queues = new HashMap<>();
@@ -102,11 +105,21 @@ final class SimulatedNode {
 
     ClusterHttp http(Endpoint caller, SimulatedNetwork network, SimulatedProcess process) {
         NodeHttp.Transport transport = request -> InProcessResponse.dated(
-                exchange(request, caller, network), time.instant().plus(clockError));
+                withGeneration(exchange(request, caller, network)),
+                time.instant().plus(clockError));
         return new ClusterHttp(
                 URL,
                 url -> new NodeHttp(url, Optional.empty(), Duration.ofHours(1), transport),
                 new CheckedClock(process, process::nanoTime));
+    }
+
+    void noteImport() {
+        generation = Math.max(generation + 1, time.instant().plus(clockError).toEpochMilli());
+        rooms.values().forEach(room -> room.history().noteImport());
+    }
+
+    private NodeAnswer withGeneration(NodeAnswer answer) {
+        return InProcessResponse.with(answer, Headers.GENERATION, new Generation("simulated", generation));
     }
 
     private NodeAnswer exchange(NodeRequest sent, Endpoint caller, SimulatedNetwork network) throws IOException {
@@ -162,7 +175,7 @@ final class SimulatedNode {
     }
 
     /** @param query like {@code after=3&limit=1000} */
-    private static NodeAnswer page(SimulatedHistory history, String query) {
+    private NodeAnswer page(SimulatedHistory history, String query) {
         String[] parts = query.split("[=&]", -1);
         long after = Math.max(Long.parseLong(parts[1]), history.first() - 1);
         List<StoredFrame> frames = history.kept().stream()
@@ -178,6 +191,9 @@ final class SimulatedNode {
                 "Unibus-First-Sequence", history.first(),
                 "Unibus-Last-Sequence", history.last(),
                 "Unibus-Through-Sequence", after + frames.size()));
+        if (generation > 0) {
+            headers.put(Headers.RESTORED_SEQUENCE, history.imported());
+        }
         history.damaged()
                 .forEach(lost ->
                         headers.merge("Unibus-Lost-Sequences", lost + "-" + lost, (some, more) -> some + "," + more));

@@ -2,22 +2,17 @@ package io.unibus.client;
 
 import io.unibus.client.internal.state.ClientState;
 import io.unibus.client.internal.state.MemoryPins;
-import io.unibus.client.internal.state.MessagePosition;
-import io.unibus.client.internal.state.PositionStore;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.frame.FrameHeader;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
@@ -64,9 +59,6 @@ final class SimulatedPeer {
 
     /** The faults of its client. An exception would be caught there. */
     final List<String> faults = new ArrayList<>();
-
-    /** The positions that its saved reader had passed when it was killed, without having stored their anchor yet. */
-    final Set<Long> unanchored = new HashSet<>();
 
     /** Further options of its next client. */
     UnaryOperator<UnibusClientBuilder> options = UnaryOperator.identity();
@@ -261,19 +253,7 @@ final class SimulatedPeer {
         note("is killed");
         process.shutDown(Duration.ZERO);
         node.bus().cut(endpoint());
-        node.rooms().forEach(this::noteUnanchored);
         ended();
-    }
-
-    private void noteUnanchored(SimulatedRoom room) {
-        try (PositionStore saved = state.memory().positions(room.id(), READER)) {
-            // An anchor has a version in its first byte, and then its position.
-            long anchor = saved.anchor()
-                    .map(bytes -> ByteBuffer.wrap(bytes).getLong(1))
-                    .orElse(0L);
-            long position = saved.read().map(MessagePosition::position).orElse(0L);
-            LongStream.rangeClosed(anchor + 1, position).forEach(unanchored::add);
-        }
     }
 
     private void ended() {

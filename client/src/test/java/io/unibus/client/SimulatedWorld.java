@@ -137,6 +137,12 @@ final class SimulatedWorld {
 
     /** Restarts the node with the last copy of a history. The room's members and keys stay. */
     void restore(SimulatedRoom room) {
+        putCopyBack(room);
+        node.noteImport();
+    }
+
+    /** Restores from a copy of the data directory, of which the node knows nothing. */
+    void putCopyBack(SimulatedRoom room) {
         node.bus().restart();
         room.history().restore();
     }

@@ -11,8 +11,9 @@ import java.util.Set;
  * @param addresses of both transports, the more promising ones first
  * @param given those that follow from a URL of the user. The others are announced by nodes, and may lead elsewhere from here
  * @param nodes as they were listed last
+ * @param isRestored whether old hosts may have the names and addresses of these nodes
  */
-public record BusServers(List<URI> addresses, Set<URI> given, List<BusNode> nodes) {
+public record BusServers(List<URI> addresses, Set<URI> given, List<BusNode> nodes, boolean isRestored) {
     public BusServers {
         addresses = List.copyOf(addresses);
         given = Set.copyOf(given);
@@ -26,19 +27,21 @@ public record BusServers(List<URI> addresses, Set<URI> given, List<BusNode> node
                         .filter(each -> each.toString().equals(address))
                         .toList(),
                 given,
-                nodes);
+                nodes,
+                isRestored);
     }
 
     /**
      * Returns whether the server that greets at an address belongs to this bus. This guards against a mix-up, not against an
      * attacker, which takes TLS. Names are not unique beyond a cluster, so one suffices only for a node that lists no id, and
-     * at an address that has led to this bus before: a server gets a new id at each start.
+     * at an address that has led to this bus before: a server gets a new id at each start. After a restore, no address is trusted.
      */
     boolean expects(URI address, String id, String name, boolean hasWorked) {
-        return given.contains(address)
+        return (given.contains(address) && !isRestored)
                 || nodes.stream()
                         .anyMatch(node -> node.serverId().filter(id::equals).isPresent()
                                 || (node.name().equals(name)
-                                        && (hasWorked || node.serverId().isEmpty())));
+                                        && ((hasWorked && !isRestored)
+                                                || node.serverId().isEmpty())));
     }
 }

@@ -12,6 +12,7 @@ import io.unibus.protocol.BusNode;
 import io.unibus.protocol.Endpoint;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -32,8 +33,11 @@ public final class NodeFinder {
     /** The URLs of nodes that the user gave. */
     private final List<URI> given;
 
-    private final AtomicReference<List<BusNode>> nodes = new AtomicReference<>(List.of());
+    private final AtomicReference<Listing> listing = new AtomicReference<>(new Listing(List.of(), 0));
     private volatile boolean awaitsImport;
+
+    /** @param generation the newest that was known before the nodes were listed */
+    private record Listing(List<BusNode> nodes, long generation) {}
 
     public NodeFinder(Endpoint self, ControlPlane control) {
         this.self = self;
@@ -52,11 +56,16 @@ public final class NodeFinder {
      */
     public boolean fetch() {
         try {
+            long before = control.generation();
             List<BusNode> listed = control.nodes();
+            if (control.generation() != before) { // another answer may have told it, while an old host gave this one
+                before = control.generation();
+                listed = control.nodes();
+            }
             awaitsImport = false;
             // A single one has just answered, and from here its own URL may be another's.
             control.learn(listed.size() > 1 ? listed.stream().map(BusNode::http).toList() : List.of());
-            return !listed.equals(nodes.getAndSet(listed));
+            return !listed.equals(keep(listed, before));
         } catch (UnreachableException e) {
             if (e.getCause() instanceof ProblemException refusal && refusal.hasCode("user-unknown")) {
                 awaitsImport = true;
@@ -67,6 +76,35 @@ public final class NodeFinder {
                     e.status() == FORBIDDEN || (e.status() == UNAUTHORIZED && !ClientFailures.isTransient(e));
             throw isRefusal ? new RevokedException(self, e) : e;
         }
+    }
+
+    /** Returns the earlier list. */
+    private List<BusNode> keep(List<BusNode> listed, long knownGeneration) {
+        return Objects.requireNonNull(listing.getAndSet(new Listing(listed, knownGeneration)))
+                .nodes();
+    }
+
+    private Listing listing() {
+        return Objects.requireNonNull(listing.get());
+    }
+
+    /** Asks the nodes of the user that are not listed for their generation, in case an old host has answered. */
+    public void lookForRestored(Duration limit) {
+        control.askUnlisted(listing().nodes().stream().map(BusNode::http).toList(), limit);
+    }
+
+    /** Returns the newest generation that is known. A list or a link from before it may lead to an old host. */
+    long generation() {
+        return control.generation();
+    }
+
+    /** Returns the generation to which {@link #servers} belong at least. */
+    long listedGeneration() {
+        return listing().generation();
+    }
+
+    void onNewGeneration(Runnable listener) {
+        control.onNewGeneration(listener);
     }
 
     /** Returns whether the nodes have a new, empty store. A bus that admits this identity meanwhile is that of the old cluster. */
@@ -93,7 +131,7 @@ public final class NodeFinder {
      * node that was just lost.
      */
     BusServers servers(String lost) {
-        List<BusNode> listed = Objects.requireNonNull(nodes.get());
+        List<BusNode> listed = listing().nodes();
         URI preferred = control.urls().get(0);
         Stream<URI> ports = listed.stream()
                 .sorted(Comparator.comparing((BusNode node) -> isAt(node, lost))
@@ -108,7 +146,8 @@ public final class NodeFinder {
         return new BusServers(
                 Stream.concat(ports, webSockets).distinct().toList(),
                 given.stream().map(NodeFinder::webSocketOf).collect(Collectors.toSet()),
-                listed);
+                listed,
+                generation() > 0);
     }
 
     private static Stream<URI> portsOf(BusNode node) {

@@ -9,26 +9,30 @@ import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ClientLog;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
  * Sends requests to any node of a cluster. Stays with one node as long as it answers. Tries the next one when a node
- * cannot be reached, is not trusted, cannot decide now or has another time, since it has then changed nothing; does not repeat a
+ * cannot be reached, is not trusted, has older data than a restored one, cannot decide now or has another time, since it has then changed nothing; does not repeat a
  * write of unknown outcome, but sends the next request elsewhere. A proxy that has lost its node counts as that node. Thread-safe.
  */
 public final class ClusterHttp {
     private static final int UNAVAILABLE = 503;
 
     private final CheckedClock clock;
+    private final GenerationGuard generations;
     private final KnownNodes nodes;
     private final ImportWait importWait = new ImportWait(System::nanoTime);
 
     private volatile boolean isPersistent;
     private volatile boolean wasAnswered;
     private final AtomicBoolean hasWarnedOfStranger = new AtomicBoolean();
+    private final AtomicBoolean hasWarnedOfOldHost = new AtomicBoolean();
 
     public ClusterHttp(URI first, Function<URI, NodeHttp> connector) {
         this(first, connector, CheckedClock.ofSystem());
@@ -36,7 +40,8 @@ public final class ClusterHttp {
 
     public ClusterHttp(URI first, Function<URI, NodeHttp> connector, CheckedClock clock) {
         this.clock = clock;
-        this.nodes = new KnownNodes(first, connector.andThen(node -> node.using(clock)));
+        this.generations = new GenerationGuard(clock);
+        this.nodes = new KnownNodes(first, connector.andThen(node -> node.using(clock, generations)));
     }
 
     public CheckedClock clock() {
@@ -59,6 +64,27 @@ public final class ClusterHttp {
     /** Sets where learned nodes are kept. Those from an earlier run are asked when no other node answers. */
     public void remember(NodeMemory memory) {
         nodes.use(memory);
+        generations.use(memory);
+    }
+
+    /** Notes the nodes that an answer has listed as those of its generation. */
+    public void noteListed(NodeAnswer answer, List<URI> listed) {
+        answer.generation().ifPresent(told -> generations.note(told, Set.copyOf(listed)));
+    }
+
+    /** Returns the number of the newest generation that a node has told; 0 if none has told of a restore. */
+    public long generation() {
+        return generations.newest();
+    }
+
+    /** Sets the one listener that is called when {@link #generation} has changed. It must not block. */
+    public void onNewGeneration(Runnable listener) {
+        generations.onNewer(listener);
+    }
+
+    /** Asks those nodes of the user for their generation that the answering node does not list: it may be an old host. */
+    public void askUnlisted(List<URI> listed, Duration limit) {
+        NodeRace.askAll(nodes.givenBeyond(listed), limit);
     }
 
     /** Takes the nodes that the last answer has listed. Leaves out URLs without TLS if the first URL has it. */
@@ -147,6 +173,7 @@ public final class ClusterHttp {
         Optional<ClientException> failure = Optional.empty();
         Optional<ClientException> wrongClock = Optional.empty();
         Optional<UntrustedNodeException> distrust = Optional.empty();
+        Optional<UnreachableException> oldHost = Optional.empty();
         String answered = ""; // says more than the silence of the others, as when the quorum is lost
         for (NodeHttp node : nodes.ordered()) {
             try {
@@ -156,9 +183,15 @@ public final class ClusterHttp {
                 }
                 wasAnswered = true;
                 hasWarnedOfStranger.set(false);
+                hasWarnedOfOldHost.set(false);
                 return answer;
             } catch (UnreachableException e) {
-                failure = Optional.of(answered.isEmpty() ? e : new UnreachableException(answered + e.getMessage(), e));
+                if (GenerationGuard.isRefusal(e)) {
+                    oldHost = Optional.of(e);
+                } else {
+                    failure = Optional.of(
+                            answered.isEmpty() ? e : new UnreachableException(answered + e.getMessage(), e));
+                }
                 nodes.putLast(node);
             } catch (UntrustedNodeException e) { // another server may have got the address of a lost node
                 ClientLog.debug("passed over a node: {0}", e.finding());
@@ -182,6 +215,9 @@ public final class ClusterHttp {
                 nodes.putLast(node);
             }
         }
+        if (oldHost.isPresent() && answered.isEmpty() && wrongClock.isEmpty()) {
+            throw onlyOldHosts(oldHost.get(), failure);
+        }
         if (distrust.isPresent() && !(isPersistent && wasAnswered)) { // the caller probably lacks the authority
             throw distrust.get();
         }
@@ -190,6 +226,15 @@ public final class ClusterHttp {
         }
         // If no node has accepted the time, the wrong clock is probably that of this host.
         throw answered.isEmpty() && wrongClock.isPresent() ? wrongClock.get() : failure.orElseThrow();
+    }
+
+    /** Returns the failure. A client that has been served warns once in each outage, as of a stranger. */
+    private UnreachableException onlyOldHosts(UnreachableException refusal, Optional<ClientException> other) {
+        String message = other.map(failure -> failure.getMessage() + "; and ").orElse("") + refusal.getMessage();
+        if (isPersistent && wasAnswered && !hasWarnedOfOldHost.getAndSet(true)) {
+            ClientLog.warn("{0}", message);
+        }
+        return new UnreachableException(message, refusal);
     }
 
     /** Returns the failure, and warns once in each outage, since work in the background waits without a word. */

@@ -10,6 +10,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomLinks;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -36,6 +37,15 @@ public interface ControlPlane {
 
     /** Asks the nodes whether they are ready, and returns whether one is. That one is tried first from now on. */
     boolean preferReady();
+
+    /** Returns the number of the newest generation that a node has told; 0 if none has told of a restore. */
+    long generation();
+
+    /** Sets the one listener that is called when {@link #generation} has changed. It must not block. */
+    void onNewGeneration(Runnable listener);
+
+    /** Asks those nodes of the user for their generation that are not in a list, and waits at most that long. */
+    void askUnlisted(List<URI> listed, Duration limit);
 
     List<MemberRoom> roomsOf(Endpoint member);
 

@@ -21,21 +21,31 @@ import java.util.List;
  * @param lost positions that the page covers, or that lie directly before the oldest frame
  */
 public record HistoryPage(
-        List<StoredFrame> frames, long through, long first, long last, HistoryStorage storage, LostPositions lost) {
+        List<StoredFrame> frames,
+        long through,
+        long first,
+        long last,
+        HistoryStorage storage,
+        LostPositions lost,
+        PageStamp stamp) {
     public HistoryPage {
         frames = List.copyOf(frames);
     }
 
     public HistoryPage(List<StoredFrame> frames, long through, long first, long last) {
-        this(frames, through, first, last, HistoryStorage.OWN_STREAM, LostPositions.NONE);
+        this(frames, through, first, last, HistoryStorage.OWN_STREAM, LostPositions.NONE, PageStamp.NONE);
     }
 
     public HistoryPage with(HistoryStorage other) {
-        return new HistoryPage(frames, through, first, last, other, lost);
+        return new HistoryPage(frames, through, first, last, other, lost, stamp);
     }
 
     public HistoryPage with(LostPositions other) {
-        return new HistoryPage(frames, through, first, last, storage, other);
+        return new HistoryPage(frames, through, first, last, storage, other, stamp);
+    }
+
+    public HistoryPage with(PageStamp other) {
+        return new HistoryPage(frames, through, first, last, storage, lost, other);
     }
 
     /**

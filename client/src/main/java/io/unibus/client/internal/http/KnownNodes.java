@@ -140,6 +140,14 @@ final class KnownNodes {
         return all().stream().map(NodeHttp::url).toList();
     }
 
+    /** Returns the nodes of the user that are neither the first nor in a list. */
+    List<NodeHttp> givenBeyond(List<URI> listed) {
+        return all().stream()
+                .skip(1)
+                .filter(node -> isGiven(node.url()) && !listed.contains(node.url()))
+                .toList();
+    }
+
     boolean preferReady() {
         Optional<NodeHttp> ready = NodeRace.readyOf(all());
         ready.ifPresent(this::putFirst);

@@ -3,6 +3,7 @@ package io.unibus.client.internal.http;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.runtime.ElasticPool;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +48,20 @@ final class NodeRace {
 
     static boolean isReady(NodeHttp node) {
         return ask(node).isReady();
+    }
+
+    /** Asks all nodes at once, only for what their answers tell on the side. */
+    static void askAll(List<NodeHttp> nodes, Duration limit) {
+        ExecutorService threads = Executors.newCachedThreadPool(ElasticPool.named("unibus-probe"));
+        try {
+            nodes.forEach(node -> threads.execute(() -> ask(node)));
+            threads.shutdown();
+            threads.awaitTermination(limit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     private static Answer bestOf(List<NodeHttp> nodes, boolean awaitsAll) {
@@ -107,7 +122,7 @@ final class NodeRace {
             node.get("/readyz");
             return new Answer(node, true, Optional.empty());
         } catch (UnreachableException e) {
-            return new Answer(node, false, Optional.of(e));
+            return new Answer(node, false, GenerationGuard.isRefusal(e) ? Optional.empty() : Optional.of(e));
         } catch (RuntimeException e) { // if no node is better, the request meets this failure again and reports it
             boolean hidesPath = e instanceof ProblemException refusal && refusal.status() < SERVER_ERROR; // a proxy
             return new Answer(node, hidesPath, Optional.empty());

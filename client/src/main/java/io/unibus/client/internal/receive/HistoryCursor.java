@@ -14,10 +14,12 @@ import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.state.MessagePosition;
 import io.unibus.client.internal.state.RoomMarks;
 import io.unibus.protocol.frame.FrameRefusedException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
@@ -27,6 +29,12 @@ import java.util.function.LongSupplier;
  */
 final class HistoryCursor implements AutoCloseable {
     private static final int LARGE_FRAME_BYTES = 32 << 10;
+
+    /** Less than it takes to stop a node, replace its data, and start it again. */
+    private static final Duration NO_TIME_FOR_RESTORE = Duration.ofMillis(200);
+
+    /** Stands for what was handled in a cursor that only looks back for another, and reports nothing. */
+    private static final long EVERYTHING = Long.MAX_VALUE;
 
     /** The parts that all cursors of a lane share. */
     record Context(HistoryPages pages, RoomCodec codec, LaneReports reports, LongSupplier nanoTime) {}
@@ -47,11 +55,19 @@ final class HistoryCursor implements AutoCloseable {
     /** The position up to which a reader has handled everything before. Nothing is reported of those frames again. */
     private long handled;
 
+    /** Of the furthest position that the reader has passed. One that was saved by an earlier release can lie before it. */
     private Optional<FrameAnchor> anchor;
+
     private boolean isAnchorLarge;
     private long pageThrough;
     private LostPositions pageLost = LostPositions.NONE;
     private long pageFetchedAt;
+    private Instant pageReadAt = Instant.EPOCH;
+
+    /** When an answer last showed that the history continues what this reader has passed. */
+    private OptionalLong confirmedAt = OptionalLong.empty();
+
+    private boolean needsVerification;
     private int lateAnswers;
     private long beginning;
 
@@ -85,7 +101,7 @@ final class HistoryCursor implements AutoCloseable {
                 context.codec().reading(before.map(RoomMarks::replays)),
                 before.map(RoomMarks::position).orElse(handled),
                 handled,
-                anchor.filter(known -> known.position() <= after.position()));
+                anchor);
     }
 
     long position() {
@@ -109,44 +125,109 @@ final class HistoryCursor implements AutoCloseable {
      * @throws UnreachableException also while the node may only be late
      */
     Verification verify(boolean missesNothing) {
-        long reached = Math.max(position, handled);
-        long probed = anchor.map(FrameAnchor::position).orElse(reached);
+        long probed = anchor.map(FrameAnchor::position).orElse(passed());
+        long reached = Math.max(passed(), probed);
         HistoryPage probe = context.pages().at(probed);
         beginning = probe.beginning();
         isAnchorLarge = probe.frames().stream().anyMatch(HistoryCursor::isLarge);
-        Optional<FrameAnchor> found = probe.frames().stream()
-                .filter(frame -> frame.position() == probed)
-                .findFirst()
-                .map(FrameAnchor::of);
-        boolean differs =
-                anchor.isPresent() && found.filter(anchor.get()::contradicts).isPresent();
+        boolean differs = isContradictedBy(probe);
         if (!differs && probe.last() >= reached) {
             if (!page.isEmpty()
                     && page.getLast().position() > Math.max(position, beginning)
                     && !isStored(page.getLast())) {
                 dropPage(); // a restore has removed frames that were fetched and not passed
             }
-            lateAnswers = 0;
-            anchor = anchor.or(() -> found);
+            anchor = frameAt(probed, probe).or(() -> anchor).or(() -> anchorAt(probed, probe));
             probe.frames().stream()
                     .filter(frame -> frame.position() == position)
                     .forEach(decoder::beginsAfter);
+            noteVerified();
             return new Verification(probe.last(), false);
         }
         if (!differs && lateAnswers++ < HistoryPages.MAX_LATE_ANSWERS) {
             throw new UnreachableException("the node does not know position " + reached + " of the history yet");
         }
-        long common = anchor.map(
-                        known -> context.pages().before(known.storedAt().plusMillis(1)))
-                .orElse(probe.last());
-        common = Math.min(common, differs ? probed - 1 : reached - 1);
-        position = anchor.isEmpty() && missesNothing ? probe.beginning() : common;
-        handled = position;
-        anchor = Optional.empty();
+        long common = Math.min(lastInCommon(probe, reached), reached - 1);
+        long resumed = anchor.isEmpty() && missesNothing ? probe.beginning() : Math.min(common, passed());
+        anchor = resumed == 0
+                ? Optional.empty()
+                : anchorAt(resumed, context.pages().at(resumed));
+        position = resumed;
+        handled = resumed;
         dropPage();
-        lateAnswers = 0;
+        noteVerified();
         context.reports().lost(MessageLoss.Cause.ROLLED_BACK, reached - common);
         return new Verification(probe.last(), true);
+    }
+
+    private void noteVerified() {
+        lateAnswers = 0;
+        needsVerification = false;
+        confirmedAt = OptionalLong.of(context.nanoTime().getAsLong());
+    }
+
+    /** Returns whether a page has shown that the history went back. Only {@link #verify} leads on from there. */
+    boolean needsVerification() {
+        return needsVerification;
+    }
+
+    private long passed() {
+        return Math.max(position, handled);
+    }
+
+    /** Returns whether a page that begins at the anchor shows a restore: by another frame, or by the node's word if it has none. */
+    private boolean isContradictedBy(HistoryPage probe) {
+        return anchor.filter(known -> {
+                    Optional<FrameAnchor> found = frameAt(known.position(), probe);
+                    boolean isProven = found.isPresent() && known.hasFrame() && known.position() >= passed();
+                    return found.filter(known::contradicts).isPresent() || (!isProven && mayBeRemoved(known, probe));
+                })
+                .isPresent();
+    }
+
+    private boolean mayBeRemoved(FrameAnchor known, HistoryPage page) {
+        return page.stamp().hasRemoved(Math.max(passed(), known.position()), known.storedAt());
+    }
+
+    /** Returns the last position that a history which went back shares with what this reader has passed. */
+    private long lastInCommon(HistoryPage probe, long reached) {
+        if (anchor.isEmpty()) {
+            return probe.last();
+        }
+        FrameAnchor known = anchor.get();
+        Optional<FrameAnchor> found = frameAt(known.position(), probe);
+        long restored = probe.stamp().hasRemoved(reached, known.storedAt())
+                ? probe.stamp().restoredThrough()
+                : Long.MAX_VALUE;
+        boolean isReplaced = found.filter(known::contradicts).isPresent();
+        if (found.isPresent() && !isReplaced && restored < reached) {
+            return restored;
+        }
+        long older = context.pages().before(known.storedAt().plusMillis(1));
+        return Math.min(restored, isReplaced ? Math.min(older, known.position() - 1) : older);
+    }
+
+    private static Optional<FrameAnchor> frameAt(long position, HistoryPage page) {
+        return page.frames().stream()
+                .filter(frame -> frame.position() == position)
+                .findFirst()
+                .map(FrameAnchor::of);
+    }
+
+    private static Optional<FrameAnchor> anchorAt(long position, HistoryPage page) {
+        return frameAt(position, page)
+                .or(() -> Optional.of(
+                        FrameAnchor.withoutFrame(position, page.stamp().readAt())))
+                .filter(any -> position > 0);
+    }
+
+    /** Moves the anchor, but never back: a cursor may begin before what its reader has handled. */
+    private void anchorTo(FrameAnchor next) {
+        if (anchor.filter(known ->
+                        known.position() > next.position() || (known.position() == next.position() && !next.hasFrame()))
+                .isEmpty()) {
+            anchor = Optional.of(next);
+        }
     }
 
     private void dropPage() {
@@ -206,6 +287,9 @@ final class HistoryCursor implements AutoCloseable {
             decoder.followsLoss();
             report(MessageLoss.Cause.DAMAGED, pageLost.countBetween(Math.max(position, handled), later));
         }
+        if (later > position) {
+            anchorTo(FrameAnchor.withoutFrame(later, pageReadAt));
+        }
         position = later;
     }
 
@@ -217,20 +301,40 @@ final class HistoryCursor implements AutoCloseable {
 
     /** Fetches the next page, and returns whether the history continues after it. */
     private boolean fetchPage() {
-        HistoryPage fetched = context.pages().after(position);
+        HistoryPage fetched = continuation();
+        pageReadAt = fetched.stamp().readAt();
         beginning = fetched.beginning();
         isComplete |= fetched.first() > begunAfter;
         pageLost = fetched.lost();
-        long passed = Math.max(position, handled);
+        long passed = passed();
         long damaged = pageLost.countBetween(passed, beginning);
         report(MessageLoss.Cause.EXPIRED, beginning - passed - damaged);
         report(MessageLoss.Cause.DAMAGED, damaged);
-        handled = beginning > passed ? beginning : handled;
+        if (beginning > passed) {
+            handled = beginning;
+            anchorTo(FrameAnchor.withoutFrame(beginning, pageReadAt));
+        }
         page.addAll(fetched.frames());
         decoder.prepare(fetched.frames());
         pageThrough = Math.min(fetched.through(), fetched.last());
         pageFetchedAt = context.nanoTime().getAsLong();
         return fetched.hasMore();
+    }
+
+    /** Returns the page after the position. Checks the anchor afterwards if a restore may lie between it and the last page. */
+    private HistoryPage continuation() {
+        long askedAt = context.nanoTime().getAsLong();
+        boolean hasPaused = confirmedAt.stream().noneMatch(at -> askedAt - at < NO_TIME_FOR_RESTORE.toNanos());
+        HistoryPage fetched = context.pages().after(position);
+        Optional<FrameAnchor> doubted =
+                anchor.filter(known -> handled != EVERYTHING && (hasPaused || mayBeRemoved(known, fetched)));
+        if (doubted.isPresent()
+                && isContradictedBy(context.pages().at(doubted.get().position()))) {
+            needsVerification = true;
+            throw new UnreachableException("the history went back while it was read");
+        }
+        confirmedAt = OptionalLong.of(context.nanoTime().getAsLong());
+        return fetched;
     }
 
     /**
@@ -251,7 +355,7 @@ final class HistoryCursor implements AutoCloseable {
             }
         }
         position = frame.position();
-        anchor = Optional.of(FrameAnchor.of(frame));
+        anchorTo(FrameAnchor.of(frame));
         isAnchorLarge = isLarge(frame);
         return messages;
     }
@@ -263,7 +367,7 @@ final class HistoryCursor implements AutoCloseable {
     private void readEarlier(StoredFrame frame) {
         Instant tooNew = isStored(frame) ? Instant.MAX : frame.storedAt().plusMillis(1);
         HistoryCursor all = earlier.orElseGet(
-                () -> new HistoryCursor(context, context.codec().checking(), 0, Long.MAX_VALUE, Optional.empty()));
+                () -> new HistoryCursor(context, context.codec().checking(), 0, EVERYTHING, Optional.empty()));
         earlier = Optional.of(all);
         while (all.peek(position)
                 .filter(next -> next.storedAt().isBefore(tooNew))

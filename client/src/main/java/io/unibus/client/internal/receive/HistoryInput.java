@@ -99,7 +99,7 @@ public final class HistoryInput implements FrameInput {
                     new HistoryCursor(context, parts.codec().followingEnd(), position, position, Optional.empty()));
             isInDoubt = false;
         }
-        if (isInDoubt || end.get().position() < position) {
+        if (isInDoubt || end.get().needsVerification() || end.get().position() < position) {
             verify(end.get());
         }
         return end.get();
@@ -111,7 +111,9 @@ public final class HistoryInput implements FrameInput {
         isInDoubt = false;
         if (found.wentBack()) {
             rollbacks.incrementAndGet();
-            parts.dispatcher().subscribers().forEach(subscriber -> subscriber.rewindTo(cursor.position()));
+            parts.dispatcher()
+                    .subscribers()
+                    .forEach(subscriber -> subscriber.rewindTo(cursor.position(), cursor.anchor()));
         }
         return found.last();
     }
@@ -321,7 +323,7 @@ public final class HistoryInput implements FrameInput {
         private long verifyOwn(HistoryCursor cursor) {
             HistoryCursor.Verification found = cursor.verify(origin.wasSaved());
             if (found.wentBack()) {
-                subscriber.rewindTo(cursor.position());
+                subscriber.rewindTo(cursor.position(), cursor.anchor());
             }
             return found.last();
         }

@@ -85,7 +85,7 @@ final class MessageSubscriber {
     /** @param after the position that is reached with this message */
     void call(DecodedMessage message, MessagePosition after) {
         if (needsConfirmation) {
-            saved.ifPresent(progress -> progress.holdFor(after));
+            saved.ifPresent(progress -> progress.holdFor(after, anchor));
         }
         if (!handler.test(message)) {
             reached = Optional.of(after);
@@ -114,17 +114,17 @@ final class MessageSubscriber {
     void moveTo(MessagePosition position) {
         if (!isClosed()) {
             reached = Optional.of(position);
-            saved.ifPresent(progress -> progress.moveTo(position));
+            saved.ifPresent(progress -> progress.moveTo(position, anchor));
         }
     }
 
     /** Goes back to a position after the history did, if it is beyond it. */
-    void rewindTo(long position) {
+    void rewindTo(long position, Optional<FrameAnchor> there) {
         MessagePosition end = MessagePosition.endOf(position);
         if (!isClosed() && !isAhead(end)) {
             reached = Optional.of(end);
-            anchor = Optional.empty();
-            saved.ifPresent(progress -> progress.rewindTo(end));
+            anchor = there;
+            saved.ifPresent(progress -> progress.rewindTo(end, there));
         }
     }
 

@@ -74,7 +74,10 @@ final class ReaderOrigin {
 
     /** Stores the position of a saved reader that had none. */
     void saveIfFirst() {
-        saved.filter(store -> !wasSaved).ifPresent(store -> store.write(after()));
+        saved.filter(store -> !wasSaved).ifPresent(store -> {
+            store.writeAnchor(new byte[0]); // that of a position which was removed
+            store.write(after());
+        });
     }
 
     boolean wasSaved() {

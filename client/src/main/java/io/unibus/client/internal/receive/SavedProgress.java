@@ -19,40 +19,46 @@ final class SavedProgress {
 
     private final PositionStore store;
 
-    /** The positions after the messages that wait for their confirmation. */
-    private final ArrayDeque<MessagePosition> unconfirmed = new ArrayDeque<>();
+    /** The places after the messages that wait for their confirmation. */
+    private final ArrayDeque<Place> unconfirmed = new ArrayDeque<>();
 
     private long confirmed;
-    private Optional<MessagePosition> reached = Optional.empty();
+    private Optional<Place> reached = Optional.empty();
     private Optional<MessagePosition> written = Optional.empty();
+    private Optional<FrameAnchor> writtenAnchor = Optional.empty();
     private boolean isSaved = true;
     private boolean isReleased;
+
+    /** @param anchor empty if the stored one stays */
+    private record Place(MessagePosition position, Optional<FrameAnchor> anchor) {}
 
     SavedProgress(PositionStore store) {
         this.store = store;
     }
 
     /** Records that the position must not pass a message until that is confirmed. */
-    synchronized void holdFor(MessagePosition message) {
+    synchronized void holdFor(MessagePosition message, Optional<FrameAnchor> anchor) {
         if (unconfirmed.size() == MAX_UNCONFIRMED) {
             unconfirmed.remove();
             confirmed++;
         }
-        unconfirmed.add(message);
-        reached = Optional.of(message);
+        Place place = new Place(message, anchor);
+        unconfirmed.add(place);
+        reached = Optional.of(place);
     }
 
     /** Records how far the subscriber has come. */
-    synchronized void moveTo(MessagePosition position) {
-        reached = Optional.of(position);
+    synchronized void moveTo(MessagePosition position, Optional<FrameAnchor> anchor) {
+        Place place = new Place(position, anchor);
+        reached = Optional.of(place);
         if (unconfirmed.isEmpty()) {
-            write(position);
+            write(place);
         }
     }
 
     /** Confirms messages until that many are confirmed in all. */
     synchronized void confirm(long count) {
-        Optional<MessagePosition> last = Optional.empty();
+        Optional<Place> last = Optional.empty();
         for (; confirmed < count && !unconfirmed.isEmpty(); confirmed++) {
             last = Optional.of(unconfirmed.remove());
         }
@@ -61,26 +67,46 @@ final class SavedProgress {
     }
 
     /** Goes back after the history did. Its positions are used again, so no confirmation may lead beyond this one. */
-    synchronized void rewindTo(MessagePosition position) {
+    synchronized void rewindTo(MessagePosition position, Optional<FrameAnchor> anchor) {
+        Place place = new Place(position, anchor);
         for (int left = unconfirmed.size(); left > 0; left--) {
-            MessagePosition message = unconfirmed.remove();
-            unconfirmed.add(message.compareTo(position) > 0 ? position : message);
+            Place message = unconfirmed.remove();
+            unconfirmed.add(message.position().compareTo(position) > 0 ? place : message);
         }
-        reached = Optional.of(position);
+        reached = Optional.of(place);
         if (unconfirmed.isEmpty()
-                || written.filter(stored -> stored.compareTo(position) > 0).isPresent()) {
-            write(position);
-            saveContext(position.position(), Optional.empty(), Optional.empty());
+                || written.filter(stored -> stored.compareTo(position) >= 0).isPresent()) {
+            save(
+                    position,
+                    () -> { // a kill in between leaves the old anchor, which shows the restore again
+                        store.write(position);
+                        writeAnchor(anchor);
+                    });
         }
     }
 
-    private void write(MessagePosition position) {
+    /** Stores the anchor first, so that no kill leaves a position that it does not cover. */
+    private void write(Place place) {
+        save(place.position(), () -> {
+            if (place.anchor().isPresent() && !place.anchor().equals(writtenAnchor)) {
+                writeAnchor(place.anchor());
+            }
+            store.write(place.position());
+        });
+    }
+
+    private void writeAnchor(Optional<FrameAnchor> anchor) {
+        store.writeAnchor(anchor.map(FrameAnchor::encode).orElse(new byte[0]));
+        writtenAnchor = anchor;
+    }
+
+    private void save(MessagePosition position, Runnable writes) {
         if (isReleased) {
             return;
         }
         written = Optional.of(position);
         try {
-            store.write(position);
+            writes.run();
             isSaved = true;
         } catch (StateDirectoryException e) {
             if (isSaved) {
@@ -92,12 +118,14 @@ final class SavedProgress {
 
     /** Stores what is known of the frames up to a position, if that is the saved one. Without it, more is read after a restart. */
     synchronized void saveContext(long position, Optional<ReplayMarks> replays, Optional<FrameAnchor> anchor) {
-        if (!isSaved || !written.equals(Optional.of(MessagePosition.endOf(position)))) {
+        if (isReleased || !isSaved || !written.equals(Optional.of(MessagePosition.endOf(position)))) {
             return;
         }
         try {
             replays.ifPresent(marks -> store.writeMarks(new RoomMarks(position, marks)));
-            store.writeAnchor(anchor.map(FrameAnchor::encode).orElse(new byte[0]));
+            if (anchor.isPresent() && !anchor.equals(writtenAnchor)) {
+                writeAnchor(anchor);
+            }
         } catch (StateDirectoryException e) {
             ClientLog.debug("the marks of a saved position are not stored now: {0}", e.getMessage());
         }

@@ -1,14 +1,20 @@
 package io.unibus.client.internal.state;
 
+import io.unibus.client.StateDirectoryException;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32;
 
-/** Stores the anchor of a saved reader in a file: its bytes, followed by their CRC-32. */
+/** Stores the anchor of a saved reader in a file: its bytes, followed by their CRC-32. It changes with each frame, so it is overwritten with a single write. */
 final class AnchorFile {
     private final StateFile file;
+    private Optional<FileChannel> channel = Optional.empty();
+    private long length;
 
     AnchorFile(Path path) {
         this.file = new StateFile(path);
@@ -24,7 +30,33 @@ final class AnchorFile {
             throw new IllegalArgumentException(
                     "an anchor has at most " + PositionStore.MAX_ANCHOR_BYTES + " bytes, not " + anchor.length);
         }
-        file.write(encode(anchor));
+        ByteBuffer bytes = ByteBuffer.wrap(encode(anchor));
+        try {
+            FileChannel open = open();
+            while (bytes.hasRemaining()) {
+                open.write(bytes, bytes.position());
+            }
+            if (length > bytes.limit()) {
+                open.truncate(bytes.limit());
+            }
+            length = bytes.limit();
+        } catch (IOException e) {
+            throw new StateDirectoryException("cannot write " + file.path() + ": " + e, e);
+        }
+    }
+
+    private FileChannel open() throws IOException {
+        if (channel.filter(FileChannel::isOpen).isEmpty()) { // an interrupt closes it
+            channel = Optional.of(FileChannel.open(file.path(), StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+            length = Long.MAX_VALUE;
+        }
+        return channel.orElseThrow();
+    }
+
+    void close() throws IOException {
+        if (channel.isPresent()) {
+            channel.get().close();
+        }
     }
 
     private static Optional<byte[]> decode(byte[] bytes) {

@@ -2,6 +2,7 @@ package io.unibus.client.internal.state;
 
 import io.unibus.client.StateDirectoryException;
 import io.unibus.client.internal.http.NodeMemory;
+import io.unibus.client.internal.http.SeenGeneration;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
@@ -9,6 +10,7 @@ import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -20,37 +22,73 @@ public final class LearnedNodes implements NodeMemory {
 
     private final DocumentFolder folder;
     private final List<String> given;
+    private final SeenGenerations generations;
 
     public LearnedNodes(DocumentFolder folder, List<URI> given) {
         this.folder = folder;
         this.given = given.stream().map(URI::toString).distinct().sorted().toList();
+        this.generations = new SeenGenerations(folder, this.given);
     }
 
-    /** Returns a memory that only reads, and opens its state just for that. */
+    /** Returns a memory that saves no list of nodes, and opens its state just for each use. */
     public static NodeMemory readerOf(Supplier<Optional<ClientState>> opener, List<URI> given) {
         return new NodeMemory() {
             @Override
             public List<URI> read() {
-                try {
-                    return opener.get()
-                            .map(state -> readAndRelease(state, given))
-                            .orElse(List.of());
-                } catch (StateDirectoryException e) {
-                    return unreadable(e);
-                }
+                return use(LearnedNodes::read).orElse(List.of());
             }
 
             @Override
             public void save(List<URI> learned) {}
+
+            @Override
+            public List<SeenGeneration> generations() {
+                return use(LearnedNodes::generations).orElse(List.of());
+            }
+
+            @Override
+            public void keep(SeenGeneration seen) {
+                use(nodes -> {
+                    nodes.keep(seen);
+                    return seen;
+                });
+            }
+
+            @Override
+            public Optional<String> placeOfGenerations() {
+                return use(nodes -> nodes.generations.place());
+            }
+
+            private <T> Optional<T> use(Function<LearnedNodes, T> work) {
+                try {
+                    return opener.get().map(state -> {
+                        try {
+                            return work.apply(new LearnedNodes(state.nodes(), given));
+                        } finally {
+                            state.release().run();
+                        }
+                    });
+                } catch (StateDirectoryException e) {
+                    ClientLog.debug("cannot use the learned nodes: {0}", e.getMessage());
+                    return Optional.empty();
+                }
+            }
         };
     }
 
-    private static List<URI> readAndRelease(ClientState state, List<URI> given) {
-        try {
-            return new LearnedNodes(state.nodes(), given).read();
-        } finally {
-            state.release().run();
-        }
+    @Override
+    public List<SeenGeneration> generations() {
+        return generations.read();
+    }
+
+    @Override
+    public void keep(SeenGeneration seen) {
+        generations.keep(seen);
+    }
+
+    @Override
+    public Optional<String> placeOfGenerations() {
+        return folder instanceof FileFolder ? Optional.of(generations.place()) : Optional.empty();
     }
 
     @Override
@@ -63,13 +101,9 @@ public final class LearnedNodes implements NodeMemory {
                             json.strings("learned").stream().map(URI::create).toList())
                     .orElse(List.of());
         } catch (StateDirectoryException | IllegalArgumentException e) {
-            return unreadable(e);
+            ClientLog.debug("cannot read the learned nodes: {0}", e.getMessage());
+            return List.of();
         }
-    }
-
-    private static List<URI> unreadable(RuntimeException failure) {
-        ClientLog.debug("cannot read the learned nodes: {0}", failure.getMessage());
-        return List.of();
     }
 
     @Override

@@ -137,8 +137,8 @@ final class PositionFile implements PositionStore {
             return;
         }
         closed = true;
-        try {
-            file.close();
+        try (file) {
+            anchor.close();
         } catch (IOException e) {
             throw new StateDirectoryException("cannot close " + path + ": " + e, e);
         } finally {

@@ -27,7 +27,8 @@ final class BusDialerTest {
     private static final BusServers SERVERS = new BusServers(
             List.of(PORT, WEB_SOCKET),
             Set.of(WEB_SOCKET),
-            List.of(new BusNode("a", URI.create("http://a.invalid"), PORT, List.of(), Optional.of("ID"))));
+            List.of(new BusNode("a", URI.create("http://a.invalid"), PORT, List.of(), Optional.of("ID"))),
+            false);
 
     private final BusDialer dialer =
             new BusDialer(EnumSet.allOf(BusTransport.class), Optional.empty(), url -> Optional.empty());

@@ -16,6 +16,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomLinks;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
@@ -92,6 +93,17 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     public List<URI> urls() {
         return List.of(URI.create("http://a.invalid:8420"));
     }
+
+    @Override
+    public long generation() {
+        return 0;
+    }
+
+    @Override
+    public void onNewGeneration(Runnable listener) {}
+
+    @Override
+    public void askUnlisted(List<URI> listed, Duration limit) {}
 
     @Override
     public boolean preferReady() {

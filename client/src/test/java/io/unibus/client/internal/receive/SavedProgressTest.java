@@ -9,6 +9,7 @@ import io.unibus.client.internal.state.TransientRoomMemory;
 import io.unibus.protocol.RoomId;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class SavedProgressTest {
@@ -18,14 +19,15 @@ final class SavedProgressTest {
 
     @Test
     void positionStaysBehindTheFirstUnconfirmedMessage() {
-        progress.moveTo(endOf(1));
-        progress.holdFor(new MessagePosition(2, 0));
-        progress.holdFor(endOf(2));
-        progress.moveTo(endOf(5));
+        progress.moveTo(endOf(1), anchor(1));
+        progress.holdFor(new MessagePosition(2, 0), anchor(2));
+        progress.holdFor(endOf(2), anchor(2));
+        progress.moveTo(endOf(5), anchor(5));
         assertThat(store.read()).contains(endOf(1));
 
         progress.confirm(1);
         assertThat(store.read()).contains(new MessagePosition(2, 0));
+        assertThat(store.anchor().flatMap(FrameAnchor::decode)).isEqualTo(anchor(2));
 
         progress.confirm(2);
         assertThat(store.read()).contains(endOf(5));
@@ -33,14 +35,19 @@ final class SavedProgressTest {
 
     @Test
     void confirmationFromBeforeARestoreSkipsNothingAfterIt() {
-        progress.moveTo(endOf(8));
-        progress.holdFor(endOf(9));
-        progress.rewindTo(endOf(3));
+        progress.moveTo(endOf(8), anchor(8));
+        progress.holdFor(endOf(9), anchor(9));
+        progress.rewindTo(endOf(3), anchor(3));
         assertThat(store.read()).contains(endOf(3));
-        progress.holdFor(endOf(4));
+        progress.holdFor(endOf(4), anchor(4));
 
         progress.confirm(1);
 
         assertThat(store.read()).contains(endOf(3));
+        assertThat(store.anchor().flatMap(FrameAnchor::decode)).isEqualTo(anchor(3));
+    }
+
+    private static Optional<FrameAnchor> anchor(long position) {
+        return Optional.of(new FrameAnchor(position, Instant.EPOCH, position));
     }
 }

@@ -11,7 +11,6 @@ import io.unibus.client.internal.codec.FakeCodec;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HistoryPages;
 import io.unibus.client.internal.http.HistoryStorage;
-import io.unibus.client.internal.http.LostPositions;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.runtime.ManualRuntime;
 import io.unibus.protocol.Epoch;
@@ -53,7 +52,7 @@ final class HistorySenderTest {
         List<StoredFrame> frames = history.stream()
                 .filter(frame -> frame.position() > after && frame.position() >= oldest)
                 .toList();
-        return new HistoryPage(frames, history.size(), oldest, history.size(), storage, LostPositions.NONE);
+        return new HistoryPage(frames, history.size(), oldest, history.size()).with(storage);
     }
 
     @AfterEach

@@ -56,6 +56,7 @@ final class PositionFileTest {
         byte[] anchor = {1, 2, 3, 4, 5};
         try (PositionFile positions = PositionFile.open(directory, "room.billing", () -> {})) {
             assertThat(positions.anchor()).isEmpty();
+            positions.writeAnchor(new byte[20]);
             positions.writeAnchor(anchor);
         }
         Path file = directory.resolve("room.billing.anchor");
