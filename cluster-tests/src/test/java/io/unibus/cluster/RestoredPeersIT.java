@@ -76,6 +76,7 @@ final class RestoredPeersIT {
                         old.dataDirectory().resolve("cluster.key").toString())
                 .start();
         URI url = restored.awaitReady().http();
+        assertThat(Http.isReady(url)).isTrue();
         if (hasBuckets) {
             snapshot("import", "backup", "restored");
         }
@@ -138,12 +139,16 @@ final class RestoredPeersIT {
     }
 
     private UnibusClientBuilder peer(URI url) {
-        return UnibusClient.builder(url).identity(identity).state(state()).listener(new ClientListener() {
-            @Override
-            public void onLoss(MessageLoss loss) {
-                losses.add(loss);
-            }
-        });
+        return UnibusClient.builder(url)
+                .identity(identity)
+                .state(state())
+                .drainOnClose(Duration.ZERO)
+                .listener(new ClientListener() {
+                    @Override
+                    public void onLoss(MessageLoss loss) {
+                        losses.add(loss);
+                    }
+                });
     }
 
     private Path state() {

@@ -55,7 +55,11 @@ public final class SqliteStore implements Store {
     private final LastImport lastImport;
 
     private SqliteStore(
-            TransactionWriter writer, ReadConnections readers, RecordCache cache, LastImport lastImport, Optional<PairingRecorder> pairing) {
+            TransactionWriter writer,
+            ReadConnections readers,
+            RecordCache cache,
+            LastImport lastImport,
+            Optional<PairingRecorder> pairing) {
         this.lastImport = lastImport;
         this.writer = writer;
         this.readers = readers;
