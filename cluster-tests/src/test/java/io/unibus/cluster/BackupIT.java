@@ -86,6 +86,37 @@ final class BackupIT {
     }
 
     @Test
+    void emptyNodeMakesItsFirstBackupRightAfterAnImport() {
+        String old = "--data-dir=" + scenario.directory("old");
+        String snapshot = scenario.root().resolve("snapshot").toString();
+        assertThat(scenario.unibus()
+                        .run("user", "add", identity.endpoint().nkey(), "--handle=alice", old)
+                        .exitCode())
+                .isZero();
+        assertThat(scenario.unibus().run("snapshot", "export", snapshot, old).exitCode())
+                .isZero();
+        Path backups = scenario.directory("backups");
+        NodeProcess node = scenario.aNode()
+                .with("--store", "kv", "--bus-auth", "enforce", "--backup-dir", backups.toString())
+                .start();
+        node.awaitReady();
+        Await.until(
+                "a look at the empty store",
+                HangLimit.DURATION,
+                () -> Files.exists(node.dataDirectory().resolve("backup-due")));
+        assertThat(latestIn(backups)).isEmpty();
+
+        Unibus.Result imported =
+                scenario.unibus().run("snapshot", "import", snapshot, "--data-dir=" + node.dataDirectory());
+
+        assertThat(imported.exitCode()).as(imported.errors()).isZero();
+        Await.until("a backup", HangLimit.DURATION, () -> latestIn(backups).isPresent());
+        assertThat(latestIn(backups).orElseThrow())
+                .content()
+                .contains(identity.endpoint().nkey());
+    }
+
+    @Test
     void clockThatIsAheadDropsNoFileFromAnExportOrAnImport() throws IOException {
         Assumptions.assumeTrue(
                 Command.problemOf(List.of("faketime", "--version")).isEmpty(), "faketime is not installed");

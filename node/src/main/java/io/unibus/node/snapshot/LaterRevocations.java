@@ -155,7 +155,7 @@ public final class LaterRevocations {
 
     /** Judges by shared rooms, else by the key, else by when users were added. A log without any sign counts, to be safe. */
     private boolean isOfAnotherInstallation(SetAsideLog log) {
-        if (ids.stream().anyMatch(log.lines()::knows)) {
+        if (log.directory().equals(dataDir) || ids.stream().anyMatch(log.lines()::knows)) {
             return false;
         }
         return hasOtherKey(log.directory()).orElseGet(() -> {
