@@ -85,6 +85,25 @@ final class ClusterNameIT {
     }
 
     @Test
+    void lateNodeFoundsNoSecondClusterThoughItAsksForANewOne() {
+        scenario.expectError("without --new-cluster");
+        Cluster cluster = scenario.aCluster().withNodes(3).prepare();
+        List<ClusterNode> present = cluster.nodes().subList(0, 2);
+        cluster.node(1).environment("UNIBUS_NEW_CLUSTER", "true");
+        present.forEach(node -> node.option("--replicas", "1").start());
+        String name = nameOf(present);
+
+        ClusterNode late = cluster.node(3).option("--replicas", "1");
+        late.environment("UNIBUS_NEW_CLUSTER", "true").start();
+
+        Await.until(
+                late + " to join or to refuse",
+                HangLimit.DURATION,
+                () -> !late.isRunning() || late.process().isReady());
+        assertThat(late.log()).contains(name).doesNotContain("which is new");
+    }
+
+    @Test
     void newDiskLearnsTheNameThoughItCanDialNobody() {
         Cluster cluster = scenario.aCluster().withNodes(3).withPartitions().prepare();
         cluster.network().forbidDialing(3, 1);
