@@ -95,7 +95,7 @@ final class GenerationGuard {
                         && answer.header("Content-Type").orElse("").contains("problem+json"));
     }
 
-    /** A node that tells none has an earlier release. It counts as restored if a restored node has listed it. */
+    /** Returns the generation that supersedes a node. One that tells none counts as restored if a restored node lists it. */
     private synchronized Optional<Generation> newerThan(URI node, Optional<Generation> told) {
         if (told.isEmpty()
                 && seen.values().stream().anyMatch(known -> known.nodes().contains(node))) {

@@ -4,7 +4,7 @@ import io.unibus.protocol.Generation;
 import java.time.Instant;
 
 /**
- * When a page of a history was read, and what the last restore before it has brought back.
+ * The time at which a page of a history was read, and what the last restore before it has brought back.
  *
  * @param readAt by the node's clock, in whole seconds
  * @param restoredAt the beginning of 1970 if the node tells of no restore
