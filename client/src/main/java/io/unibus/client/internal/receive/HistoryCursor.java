@@ -55,7 +55,7 @@ final class HistoryCursor implements AutoCloseable {
     /** The position up to which a reader has handled everything before. Nothing is reported of those frames again. */
     private long handled;
 
-    /** Of the furthest position that the reader has passed. One that was saved by an earlier release can lie before it. */
+    /** The anchor of the furthest position that the reader has passed. One that was saved by an earlier release can lie before it. */
     private Optional<FrameAnchor> anchor;
 
     private boolean isAnchorLarge;
@@ -64,7 +64,7 @@ final class HistoryCursor implements AutoCloseable {
     private long pageFetchedAt;
     private Instant pageReadAt = Instant.EPOCH;
 
-    /** When an answer last showed that the history continues what this reader has passed. */
+    /** The time at which an answer last showed that the history continues what this reader has passed. */
     private OptionalLong confirmedAt = OptionalLong.empty();
 
     private boolean needsVerification;
