@@ -61,12 +61,19 @@ final class BackupDirectory {
         return complete().stream().reduce((earlier, later) -> later).flatMap(name -> timeOf(name, SUFFIX));
     }
 
-    /** Returns the names of the complete backups in the order of their making. Those of unknown order come first. */
+    /**
+     * Returns the names of the complete backups in the order of their making. Those of unknown order come first, unless they
+     * are dated after the last known one, as when a release that keeps no list has made them since.
+     */
     private List<String> complete() throws IOException {
         List<String> known = Files.exists(order) ? Files.readAllLines(order, StandardCharsets.ISO_8859_1) : List.of();
+        String last = known.isEmpty() ? "" : known.get(known.size() - 1);
         return names().stream()
                 .filter(name -> timeOf(name, SUFFIX).isPresent())
-                .sorted(Comparator.<String>comparingInt(known::lastIndexOf).thenComparing(Comparator.naturalOrder()))
+                .sorted(Comparator.<String>comparingInt(name -> known.contains(name) || name.compareTo(last) < 0
+                                ? known.lastIndexOf(name)
+                                : known.size())
+                        .thenComparing(Comparator.naturalOrder()))
                 .toList();
     }
 

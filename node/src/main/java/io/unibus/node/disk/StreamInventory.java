@@ -92,7 +92,7 @@ final class StreamInventory {
 
     @GuardedBy("this")
     private void add(Collection<String> names) {
-        names.stream().filter(StreamKinds::isOfRooms).forEach(streams::add);
+        streams.addAll(names.stream().filter(StreamKinds::isOfRooms).toList());
     }
 
     /** Forgets a stream until it exists again. */

@@ -7,6 +7,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.User;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationStatus;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.StoreChange;
 import io.unibus.store.snapshot.Revocations;
 import io.unibus.store.snapshot.SnapshotCursor;
@@ -39,7 +40,7 @@ public final class LaterRevocations {
     private static final Duration LOGGING_DELAY = Duration.ofMinutes(1);
 
     private final List<User> users = new ArrayList<>();
-    private final List<InvitationId> openInvitations = new ArrayList<>();
+    private final List<RegisteredInvitation> openInvitations = new ArrayList<>();
 
     /** The ids of the snapshot's rooms and invitations, which no other installation has. */
     private final Set<String> ids = new HashSet<>();
@@ -95,7 +96,7 @@ public final class LaterRevocations {
                 } else if (next.get() instanceof SnapshotRecord.OfInvitation record) {
                     ids.add(record.invitation().id().value());
                     if (record.invitation().status() == InvitationStatus.ACTIVE) {
-                        openInvitations.add(record.invitation().id());
+                        openInvitations.add(record.invitation());
                     }
                 }
             }
@@ -112,7 +113,7 @@ public final class LaterRevocations {
                     .filter(time -> user.isActive())
                     .ifPresent(time -> revoked.put(user.endpoint(), time));
         }
-        openInvitations.forEach(id -> endOf(id.value(), logs).ifPresent(end -> ended.put(id, end)));
+        openInvitations.forEach(open -> endOf(open, logs).ifPresent(end -> ended.put(open.id(), end)));
         Revocations found = new Revocations(revoked, ended);
         tell(found, logs);
         return found;
@@ -124,15 +125,22 @@ public final class LaterRevocations {
                 .findFirst();
     }
 
-    /** Returns how an invitation has ended. A joiner who was revoked since would otherwise use it again. */
-    private static Optional<InvitationStatus> endOf(String invitation, List<SetAsideLog> logs) {
-        boolean hasRevokedJoiner = logs.stream()
-                .flatMap(log -> log.lines().joinersBy(invitation).stream())
-                .anyMatch(joiner -> revocationOf(joiner, logs).isPresent());
+    /** Returns how an invitation has ended. It is void if it was used up since, or if a revoked joiner could use it again. */
+    private static Optional<InvitationStatus> endOf(RegisteredInvitation invitation, List<SetAsideLog> logs) {
+        String id = invitation.id().value();
+        Set<String> joiners = logs.stream()
+                .flatMap(log -> log.lines().joinersBy(id).stream())
+                .collect(Collectors.toCollection(HashSet::new));
+        boolean hasRevokedJoiner =
+                joiners.stream().anyMatch(joiner -> revocationOf(joiner, logs).isPresent());
+        invitation
+                .redemptions()
+                .forEach(counted -> joiners.remove(counted.endpoint().nkey()));
+        boolean isUsedUp = !joiners.isEmpty() && joiners.size() >= invitation.usesLeft();
         return logs.stream()
-                .flatMap(log -> log.lines().endOf(invitation).stream())
+                .flatMap(log -> log.lines().endOf(id).stream())
                 .findFirst()
-                .or(() -> Optional.of(InvitationStatus.VOID).filter(status -> hasRevokedJoiner));
+                .or(() -> Optional.of(InvitationStatus.VOID).filter(status -> hasRevokedJoiner || isUsedUp));
     }
 
     private boolean accept(SetAsideLog log) {

@@ -190,6 +190,16 @@ class BackupKeeperTest {
         }
     }
 
+    @Test
+    void backupThatAnEarlierReleaseMadeSinceOutlastsTheOlderOnes() throws IOException {
+        keeper(2).backUpIfDue();
+        Files.copy(directory.resolve(FIRST), directory.resolve("a-20261122T000000Z.unibus"));
+
+        after(Duration.ofDays(2), keeper(2));
+
+        assertThat(names()).containsExactlyInAnyOrder("a-20261122T000000Z.unibus", "a-20261123T000000Z.unibus");
+    }
+
     private BackupKeeper keeper(int keep) {
         BackupSource counted = (out, progress) -> {
             attempts++;

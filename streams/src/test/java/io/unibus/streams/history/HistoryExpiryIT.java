@@ -88,7 +88,7 @@ final class HistoryExpiryIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void clockThatIsAheadDeletesNothingEarly(boolean deniesPurge) throws Exception {
-        startNode(Duration.ofHours(-24));
+        startNode(Duration.ofDays(-1));
         store(deniesPurge, 24 * 60 + 90, 24 * 60 + 30, 24 * 60);
 
         offset = Duration.ZERO;

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which revocations an import repeats. Each test begins with a backup in which alice and bob are active. */
@@ -107,15 +108,21 @@ final class RestoredRevocationsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"invitation-revoked", "invitation-redeemed"})
-    void invitationStaysEndedAlsoForAJoinerWhomTheBackupLacks(String what) throws IOException {
+    @CsvSource({
+        "invitation-revoked, 2, false, revoked",
+        "invitation-redeemed, 2, true, void",
+        "invitation-redeemed, 1, false, void",
+        "invitation-redeemed, 2, false, active"
+    })
+    void invitationStaysEndedAlsoForAJoinerWhomTheBackupLacks(
+            String what, int uses, boolean isJoinerRevoked, String status) throws IOException {
         InvitationId id = new InvitationId("a".repeat(64));
         InvitationTerms terms = new InvitationTerms(
                 id,
                 Optional.empty(),
                 Optional.empty(),
-                UserRole.ADMIN,
-                1,
+                UserRole.MEMBER,
+                uses,
                 Instant.now().plus(HangLimit.DURATION));
         try (Store store = NodeStore.open(directory.resolve("data"), HangLimit.DURATION)) {
             new InvitationRegistry(store, Clock.systemUTC()).register(terms, Optional.empty());
@@ -125,12 +132,14 @@ final class RestoredRevocationsTest {
         setAside("data.old");
         String carol = succeed("identity new DIR/carol.seed").out().strip();
         append("data.old/audit.log", asked(what, carol, ",\"invitation\":\"" + id + "\"", "done"));
-        append("data.old/audit.log", changed("user-revoked", carol));
+        if (isJoinerRevoked) {
+            append("data.old/audit.log", changed("user-revoked", carol));
+        }
 
         restore();
 
         succeed("snapshot export DIR/restored --data-dir DIR/data");
-        assertThat(directory.resolve("restored")).content().containsPattern(id + ".*\"status\":\"(revoked|void)\"");
+        assertThat(directory.resolve("restored")).content().containsPattern(id + ".*\"status\":\"" + status + '"');
     }
 
     @Test
