@@ -135,10 +135,12 @@ final class RestoreDrillIT {
         Await.pause(OUTAGE);
         for (DrillMachine peer : site.machinesAt("each peer's machine")) {
             Unibus.Result refused = peer.attempt("unibus room list");
-            assertThat(refused.errors())
-                    .as("a new process while only the old hosts run")
-                    .contains("has older data");
-            assertThat(refused.exitCode()).isEqualTo(69);
+            assertThat(refused.exitCode())
+                    .as("the exit code of a new process while only the old hosts run")
+                    .isEqualTo(69);
+            if (!peer.equals(site.worker)) { // which had only learned the old hosts, and has forgotten them
+                assertThat(refused.errors()).contains("has older data");
+            }
         }
         old.forEach(host -> assertThat(host.attempt("unibus check").output()).contains(" nodes_up=2 ", " peers=0 "));
 
