@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
@@ -63,7 +64,10 @@ final class StaleExportIT {
         int shard = SharedHistories.shardFor(room);
         AtomicReference<HistoryAccount> answering = new AtomicReference<>(current);
         try (HistoryExport export = HistoryExport.begin(
-                () -> answering.get().connection(), Optional.of(directory), TransferStreams.TIMEOUT, streams -> {
+                () -> Objects.requireNonNull(answering.get()).connection(),
+                Optional.of(directory),
+                TransferStreams.TIMEOUT,
+                streams -> {
                     answering.set(current);
                     return true;
                 })) {
