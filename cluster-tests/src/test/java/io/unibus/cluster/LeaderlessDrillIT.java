@@ -152,7 +152,9 @@ final class LeaderlessDrillIT {
         drill.replacing("S-R3F-Qp4sT7uw", raft.path.getFileName().toString())
                 .replacing("root@10.0.0.2", "root@" + raft.host.address())
                 .replacing("root@10.0.0.3", "root@" + records.host.address())
-                .replacing("8215640937", damaged.path.getParent().getFileName().toString());
+                .replacing(
+                        "8215640937",
+                        damaged.path.getName(damaged.path.getNameCount() - 2).toString());
     }
 
     private static List<Folder> list(DrillMachine host, String stream) {
