@@ -197,7 +197,8 @@ public final class LaterRevocations {
             notes.accept("revoked after the backup, and so imported as revoked: " + names(revoked));
         }
         if (!found.invitations().isEmpty()) {
-            notes.accept(found.invitations().size() + " invitations have ended after the backup, and stay ended");
+            notes.accept("invitations that have ended after the backup, and so stay ended: "
+                    + found.invitations().size());
         }
         long admins = users.stream().filter(User::isActiveAdmin).count();
         if (admins > 0 && revoked.stream().filter(User::isActiveAdmin).count() == admins) {
@@ -213,6 +214,8 @@ public final class LaterRevocations {
                         ? "and no old audit log beside " + dataDir + " names them. To do: repeat them"
                         : "except those that were logged in " + read + ". To do: repeat any others")
                 + BY_COMMAND);
+        notes.accept("if members or keys of rooms have changed after the backup, each peer must run"
+                + " `unibus room accept-rollback --all`");
     }
 
     private static String names(List<User> named) {

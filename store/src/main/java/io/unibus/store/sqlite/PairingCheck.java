@@ -11,7 +11,8 @@ import java.util.Optional;
  * Works beside a running node, and changes nothing. Its methods throw {@link io.unibus.store.errors.StoreUnusableException}.
  */
 final class PairingCheck {
-    private static final String RESTORE = "restore a backup into an empty data directory";
+    private static final String RESTORE =
+            "restore a backup into a new data directory that has only the old cluster.key";
 
     private final PairedStreams folder;
     private final SqliteErrors errors;
@@ -54,7 +55,7 @@ final class PairingCheck {
             throw errors.unusable(
                     "its histories, queues and files are missing from " + folder.path(),
                     "put that folder back, or " + RESTORE + ". To keep only the users and rooms, run `unibus snapshot"
-                            + " export FILE --no-histories`, and import that file into an empty data directory.",
+                            + " export FILE --no-histories`, and restore that file in the same way.",
                     null);
         }
     }

@@ -65,7 +65,10 @@ final class RestoredRevocationsTest {
         succeed("user revoke bob --data-dir DIR/data");
         setAside("elsewhere");
 
-        assertThat(restore()).contains("a restore undoes the revocations after its backup, and no old audit log");
+        assertThat(restore())
+                .contains(
+                        "a restore undoes the revocations after its backup, and no old audit log",
+                        "accept-rollback --all");
         assertThat(users()).containsPattern("bob .*active");
     }
 
