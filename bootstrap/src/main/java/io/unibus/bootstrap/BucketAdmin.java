@@ -11,6 +11,14 @@ import java.util.Optional;
  * never removed or recreated.
  */
 public interface BucketAdmin {
+    /** The standing of a disk in its cluster. */
+    enum Standing {
+        MEMBER,
+        REMOVED,
+        /** It was removed, and another disk has served under its name since. */
+        REPLACED
+    }
+
     /** Returns the current status of a bucket. */
     BucketResponse look(Bucket bucket);
 
@@ -33,6 +41,19 @@ public interface BucketAdmin {
 
     /** Returns whether the cluster has a write, or a later one of the same key; empty if no server answers in time. */
     Optional<Boolean> holds(DiskRecord.Mark mark);
+
+    /**
+     * Records that a node was removed, and returns whether a quorum acknowledged that in time.
+     *
+     * @param before a write from just before the removal. The disks of that name with an earlier mark are the removed ones
+     */
+    boolean recordRemoval(String name, DiskRecord.Mark before);
+
+    /**
+     * Returns the standing of this node's disk; empty if the leader does not answer in time. If the disk has the name of a
+     * removed one, records that the name is in use again.
+     */
+    Optional<Standing> claimName(DiskRecord disk);
 
     /**
      * Returns whether the cluster has ever had its target number of replicas. The answer {@code false} may be stale;

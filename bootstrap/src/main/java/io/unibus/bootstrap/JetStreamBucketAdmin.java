@@ -6,6 +6,7 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.KeyValue;
 import io.nats.client.KeyValueOptions;
+import io.nats.client.Message;
 import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.Replica;
@@ -21,6 +22,7 @@ import io.unibus.store.records.BucketLayout;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,16 +43,19 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
     private static final Duration WRITE_ATTEMPT = Duration.ofMillis(500);
     private static final String FORMED = "_formed";
     private static final String CLUSTER = "_cluster";
+    private static final String REMOVED = "_removed.";
 
     /** The error codes for too many replicas: in a cluster with too few servers, and on a server without a cluster. */
     private static final Set<Integer> TOO_MANY_REPLICAS = Set.of(10005, 10074);
 
+    private static final int NO_MESSAGE = 10037;
     private static final int STREAM_NAME_IN_USE = 10058;
     private static final int STREAM_NOT_FOUND = 10059;
     private static final int WRONG_LAST_SEQUENCE = 10071;
 
     private final ConnectionSource connections;
     private final String barrierKey;
+    private final String removalKey;
     private final Supplier<Duration> roundTrip;
 
     /**
@@ -63,6 +68,7 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
         this.connections = connections;
         this.roundTrip = roundTrip;
         this.barrierKey = "_fence." + nodeName.replaceAll("[^-_=a-zA-Z0-9]", "_");
+        this.removalKey = REMOVED + PeerId.of(nodeName);
     }
 
     private interface Request<T> {
@@ -133,6 +139,67 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
             KeyValueEntry last = keyValue(connection, Bucket.MEMBERS, ATTEMPT).get(mark.key());
             return last != null && last.getRevision() >= mark.revision();
         });
+    }
+
+    @Override
+    public boolean recordRemoval(String name, DiskRecord.Mark before) {
+        return succeeds(connection -> keyValue(connection, Bucket.MEMBERS, WRITE_ATTEMPT)
+                        .put(REMOVED + PeerId.of(name), removal(before.revision(), false))
+                > 0);
+    }
+
+    @Override
+    public Optional<Standing> claimName(DiskRecord disk) {
+        return result(connection -> {
+            Optional<JsonObject> entry = readAtLeader(connection, removalKey);
+            if (entry.isEmpty()) {
+                return Standing.MEMBER;
+            }
+            JsonObject removal =
+                    JsonObject.parse(Base64.getDecoder().decode(entry.get().requiredString("data")));
+            long before = removal.requiredLong("before");
+            boolean isReused = removal.requiredBoolean("reused");
+            if (disk.mark().filter(mark -> mark.revision() < before).isPresent()) {
+                return isReused ? Standing.REPLACED : Standing.REMOVED;
+            }
+            if (!isReused) {
+                keyValue(connection, Bucket.MEMBERS, WRITE_ATTEMPT)
+                        .update(removalKey, removal(before, true), entry.get().requiredLong("seq"));
+            }
+            return Standing.MEMBER;
+        });
+    }
+
+    private static byte[] removal(long before, boolean isReused) {
+        return JsonWriter.object(json -> {
+            json.field("before", before);
+            json.field("reused", isReused);
+        });
+    }
+
+    /** Reads a key of the members' bucket. {@code KeyValue} would ask any replica, also the old one of a removed server. */
+    private Optional<JsonObject> readAtLeader(Connection connection, String key) throws IOException {
+        byte[] query = JsonWriter.object(json -> json.field("last_by_subj", Bucket.MEMBERS.subject(key)));
+        try {
+            @Nullable
+            Message reply = connection.request(
+                    "$JS.API.STREAM.MSG.GET." + Bucket.MEMBERS.stream(), query, withTravel(WRITE_ATTEMPT));
+            if (reply == null) {
+                throw new IOException("the leader did not answer");
+            }
+            JsonObject answer = JsonObject.parse(reply.getData());
+            Optional<JsonObject> entry = answer.object("message");
+            long code = answer.object("error")
+                    .flatMap(error -> error.number("err_code"))
+                    .orElse(0L);
+            if (entry.isEmpty() && code != NO_MESSAGE) {
+                throw new IOException("the servers answered with the error " + code);
+            }
+            return entry;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        }
     }
 
     @Override

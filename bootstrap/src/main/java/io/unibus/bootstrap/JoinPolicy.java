@@ -33,11 +33,7 @@ final class JoinPolicy {
                     + " with an empty data directory",
             true);
 
-    private static final Decision REMOVED = new Decision.Refuse(
-            "this node was removed from its cluster, so it does not join again with its old data. Nothing was changed."
-                    + " To do: stop it for good (systemctl disable --now unibus); to add this host as a new node, start"
-                    + " it with an empty data directory",
-            false);
+    private static final Decision REMOVED = new Decision.Refuse(JoinRefusedException.REMOVED, false);
 
     private final String ownName;
     private final int configured;

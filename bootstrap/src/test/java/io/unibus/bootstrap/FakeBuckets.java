@@ -88,6 +88,16 @@ public final class FakeBuckets implements BucketAdmin {
     }
 
     @Override
+    public boolean recordRemoval(String name, DiskRecord.Mark before) {
+        return false;
+    }
+
+    @Override
+    public Optional<Standing> claimName(DiskRecord disk) {
+        return Optional.empty();
+    }
+
+    @Override
     public boolean isFormed() {
         return formed;
     }

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +38,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Tells starting nodes what this node has served, so that they know whether their nats-server may join, and tells
  * those with an empty or old disk whether the cluster has a quorum without them. Also records in the data directory
- * how many nodes the cluster has, and a recent write with the members at that time. Thread-safe; started once, closed by whoever started it.
+ * how many nodes the cluster has, and a recent write with the members at that time, unless this node turns out to be removed.
+ * Thread-safe; started once, closed by whoever started it.
  */
 public final class JoinResponder implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(JoinResponder.class);
@@ -72,6 +74,7 @@ public final class JoinResponder implements AutoCloseable {
     private final Supplier<DiskRecordFile> disk;
     private final Supplier<Set<String>> founders;
     private final Supplier<LastKnownTopology> membership;
+    private final Consumer<BucketAdmin.Standing> whenRemoved;
     private final InstantSource clock;
     private final TimeSource timing = TimeSource.system();
     private final PeriodicService service = new PeriodicService("join-responder", log);
@@ -103,6 +106,7 @@ public final class JoinResponder implements AutoCloseable {
      * @param listen the route address of this node's server
      * @param founders returns the ids of the disks with which this node founds a new cluster, if it does
      * @param replicas provides the size of the cluster
+     * @param whenRemoved is called once if this node was removed from the cluster
      */
     public JoinResponder(
             String ownName,
@@ -112,6 +116,7 @@ public final class JoinResponder implements AutoCloseable {
             Supplier<DiskRecordFile> disk,
             Supplier<Set<String>> founders,
             ReplicaKeeper replicas,
+            Consumer<BucketAdmin.Standing> whenRemoved,
             InstantSource clock) {
         this.ownName = ownName;
         this.listen = listen;
@@ -121,6 +126,7 @@ public final class JoinResponder implements AutoCloseable {
         this.disk = disk;
         this.founders = founders;
         this.membership = replicas::membership;
+        this.whenRemoved = whenRemoved;
         this.clock = clock;
     }
 
@@ -164,7 +170,9 @@ public final class JoinResponder implements AutoCloseable {
             return;
         }
         sizeAtMark = size;
-        Optional<DiskRecord.Mark> mark = buckets.mark(clock.instant()).map(write -> write.withMembers(members()));
+        Optional<DiskRecord.Mark> mark = buckets.mark(clock.instant())
+                .map(write -> write.withMembers(members()))
+                .filter(write -> isStillMember());
         long pause =
                 mark.filter(write -> !write.members().isEmpty()).isPresent() ? MARK_EVERY_MILLIS : MARK_AGAIN_MILLIS;
         nextMark = timing.nanoTime().getAsLong() + TimeUnit.MILLISECONDS.toNanos(pause);
@@ -173,6 +181,17 @@ public final class JoinResponder implements AutoCloseable {
         } catch (BootstrapException e) {
             log.warn("{}", e.getMessage());
         }
+    }
+
+    /** Returns whether this node is known not to be removed. A removed disk gets no later mark, since its mark identifies it. */
+    private boolean isStillMember() {
+        Optional<BucketAdmin.Standing> standing = buckets.claimName(disk.get().record());
+        if (standing.isPresent() && standing.get() != BucketAdmin.Standing.MEMBER) {
+            open = false;
+            whenRemoved.accept(standing.get());
+            return false;
+        }
+        return standing.isPresent();
     }
 
     /** Asks the leader for the members. A list from before the mark could lack a new node, which would pass for removed. */

@@ -6,6 +6,8 @@ import io.nats.client.support.JsonParseException;
 import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
+import io.unibus.bootstrap.BucketAdmin;
+import io.unibus.bootstrap.DiskRecord;
 import io.unibus.bootstrap.PeerId;
 import io.unibus.bootstrap.ReplicaReport;
 import io.unibus.bootstrap.RouteMap;
@@ -16,14 +18,17 @@ import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.QuorumUnconfirmedException;
+import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,18 +45,26 @@ public final class ServerRemoval {
     private static final int NOT_A_MEMBER = 10044;
     private static final Duration LIMIT = Duration.ofSeconds(2);
     private static final int ATTEMPTS = 3;
+    /** Together they outlast an election, and several of the heartbeats at which a leader admits a server. */
+    private static final int ROUNDS = 8;
+
+    private static final long ROUND_MILLIS = 500;
 
     private final ConnectionSource system;
     private final ServerMonitor servers;
+    private final BucketAdmin buckets;
+    private final InstantSource clock;
 
     /** @param system to this node's own server, as a user of the system account */
-    public ServerRemoval(ConnectionSource system, ServerMonitor servers) {
+    public ServerRemoval(ConnectionSource system, ServerMonitor servers, BucketAdmin buckets, InstantSource clock) {
         this.system = system;
         this.servers = servers;
+        this.buckets = buckets;
+        this.clock = clock;
     }
 
     /**
-     * Removes a server, and returns its name.
+     * Removes a server, records that for the case that it has never stopped, and returns its name.
      *
      * @param name of the server, or its {@link PeerId} in the form in which it is shown
      * @param alive the names of the nodes that were heard of lately
@@ -64,15 +77,56 @@ public final class ServerRemoval {
         if (objection.isPresent()) {
             return Outcome.refused(objection.get());
         }
+        DiskRecord.Mark before = inRounds(() -> buckets.mark(clock.instant()))
+                .orElseThrow(() ->
+                        new QuorumUnconfirmedException("a bucket accepts no write, so no server can be removed", null));
         Connection connection = system.connection();
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             Optional<JsonValue> answer = request(connection, PeerId.of(name));
             if (answer.isPresent() && isRemoved(answer.get(), attempt > 1)) {
                 log.info("server {} was removed from the cluster", name);
+                record(name, before);
                 return Outcome.done(name);
             }
         }
         throw new OutcomeUnknownException("no server said whether " + name + " was removed from the cluster", null);
+    }
+
+    private void record(String name, DiskRecord.Mark before) {
+        if (inRounds(() -> Optional.of(name).filter(removed -> buckets.recordRemoval(removed, before)))
+                .isEmpty()) {
+            log.warn("the removal of {} could not be recorded: if its node still runs, stop it for good", name);
+        }
+    }
+
+    /**
+     * Removes the server of this node, which was removed before. The others admit any server that they hear, unless they
+     * remember a removal in the last five minutes, and would count it as a missing member after its end.
+     */
+    public void leave(String ownName) {
+        try {
+            if (inRounds(() -> request(system.connection(), PeerId.of(ownName))
+                            .filter(answer -> JsonValueUtils.readBoolean(answer, "success")))
+                    .isPresent()) {
+                log.info("the other servers had admitted this removed one again, and it has left them");
+            }
+        } catch (StoreException e) {
+            log.warn("if `unibus status` shows {} as missing, remove it again: {}", ownName, e.getMessage());
+        }
+    }
+
+    /** Repeats an attempt until it has a result. Returns empty after the last round, or when interrupted. */
+    private static <T> Optional<T> inRounds(Supplier<Optional<T>> attempt) {
+        Optional<T> result = attempt.get();
+        try {
+            for (int round = 1; round < ROUNDS && result.isEmpty(); round++) {
+                Thread.sleep(ROUND_MILLIS);
+                result = attempt.get();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return result;
     }
 
     /** Queries the servers again when too few answer, since a busy one may be late once. */
