@@ -110,6 +110,7 @@ final class NodeRaceTest {
     }
 
     private static void assertAnsweredBy(FakeNode node, List<URI> urls) {
+        node.answerWith("GET /nodes", 200, "application/json", "{\"nodes\":[]}");
         node.answerWith("GET /users", 200, "application/json", "[]");
         ControlPlaneClient client = clientOf(urls);
 

@@ -81,6 +81,10 @@ final class RestoredPeersIT {
             snapshot("import", "backup", "restored");
         }
 
+        ControlPlaneClient command = ControlPlaneClient.of(List.of(oldUrl, url), identity, Optional.empty());
+        assertThat(command.room(room).roomId()).isEqualTo(room);
+        assertThat(command.preferred()).isEqualTo(url);
+
         try (UnibusClient client = peer(oldUrl).alsoAsk(url).connect()) {
             BusRoom open = client.room(room);
             open.subscribe(From.saved("reader"), message -> read.add(message.text()));

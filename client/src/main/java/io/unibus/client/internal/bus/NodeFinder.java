@@ -12,7 +12,6 @@ import io.unibus.protocol.BusNode;
 import io.unibus.protocol.Endpoint;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -89,8 +88,8 @@ public final class NodeFinder {
     }
 
     /** Asks the nodes of the user that are not listed for their generation, in case an old host has answered. */
-    public void lookForRestored(Duration limit) {
-        control.askUnlisted(listing().nodes().stream().map(BusNode::http).toList(), limit);
+    public void lookForRestored() {
+        control.askUnlisted(listing().nodes().stream().map(BusNode::http).toList());
     }
 
     /** Returns the newest generation that is known. A list or a link from before it may lead to an old host. */

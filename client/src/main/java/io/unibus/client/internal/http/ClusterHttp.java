@@ -8,6 +8,10 @@ import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.protocol.BusNode;
+import io.unibus.protocol.BusNodes;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.MalformedException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -24,6 +28,9 @@ import java.util.function.Function;
 public final class ClusterHttp {
     private static final int UNAVAILABLE = 503;
 
+    /** Lets a distant host complete a handshake and answer. A silent host that stays in a profile delays each start by this. */
+    private static final Duration LOOK_FOR_RESTORED = Duration.ofSeconds(2);
+
     private final CheckedClock clock;
     private final GenerationGuard generations;
     private final KnownNodes nodes;
@@ -31,6 +38,7 @@ public final class ClusterHttp {
 
     private volatile boolean isPersistent;
     private volatile boolean wasAnswered;
+    private volatile boolean mustLookForRestored;
     private final AtomicBoolean hasWarnedOfStranger = new AtomicBoolean();
     private final AtomicBoolean hasWarnedOfOldHost = new AtomicBoolean();
 
@@ -59,6 +67,7 @@ public final class ClusterHttp {
     /** Adds URLs of the user, and lets the next request begin with one of all that is ready. */
     public void addAlternatives(List<URI> urls) {
         nodes.addGiven(urls);
+        mustLookForRestored = urls().size() > 1;
     }
 
     /** Sets where learned nodes are kept. Those from an earlier run are asked when no other node answers. */
@@ -67,9 +76,25 @@ public final class ClusterHttp {
         generations.use(memory);
     }
 
-    /** Notes the nodes that an answer has listed as those of its generation. */
-    public void noteListed(NodeAnswer answer, List<URI> listed) {
-        answer.generation().ifPresent(told -> generations.note(told, Set.copyOf(listed)));
+    /**
+     * Returns the nodes that a node lists, and notes them as those of its generation.
+     *
+     * @throws MalformedException when the answer is no such list
+     */
+    public List<BusNode> listNodes() {
+        return sendAtOnce(this::listedBy);
+    }
+
+    private List<BusNode> listedBy(NodeHttp node) {
+        NodeAnswer answer = node.fetch("/nodes", "application/json");
+        List<BusNode> listed =
+                BusNodes.fromJson(JsonObject.parseAnswer(answer.body())).nodes();
+        answer.generation().ifPresent(told -> generations.note(told, Set.copyOf(urlsOf(listed))));
+        return listed;
+    }
+
+    private static List<URI> urlsOf(List<BusNode> listed) {
+        return listed.stream().map(BusNode::http).toList();
     }
 
     /** Returns the number of the newest generation that a node has told; 0 if none has told of a restore. */
@@ -83,8 +108,23 @@ public final class ClusterHttp {
     }
 
     /** Asks those nodes of the user for their generation that the answering node does not list: it may be an old host. */
-    public void askUnlisted(List<URI> listed, Duration limit) {
-        NodeRace.askAll(nodes.givenBeyond(listed), limit);
+    public void askUnlisted(List<URI> listed) {
+        NodeRace.askAll(nodes.givenBeyond(listed), LOOK_FOR_RESTORED);
+        mustLookForRestored = false;
+    }
+
+    /** Costs one request, once, if the user has given other nodes and this one lists them all. */
+    private void lookForRestoredBeside(NodeHttp node) {
+        if (!mustLookForRestored) {
+            return;
+        }
+        List<URI> listed = List.of();
+        try {
+            listed = urlsOf(listedBy(node));
+        } catch (ProblemException | MalformedException e) { // as of an old host that does not know the caller
+            ClientLog.debug("{0} lists no nodes: {1}", node.url(), e.getMessage());
+        }
+        askUnlisted(listed);
     }
 
     /** Takes the nodes that the last answer has listed. Leaves out URLs without TLS if the first URL has it. */
@@ -135,8 +175,10 @@ public final class ClusterHttp {
         });
     }
 
+    /** Sends any request. A read does not wait for other hosts, since the reports on a troubled node come this way. */
     public byte[] request(String method, String path, byte[] body) {
-        return send(node -> node.request(method, path, body));
+        Function<NodeHttp, byte[]> request = node -> node.request(method, path, body);
+        return method.equals("GET") ? sendAtOnce(request) : send(request);
     }
 
     /** Reads a resource that is not JSON, with the headers of the answer. */
@@ -144,7 +186,15 @@ public final class ClusterHttp {
         return send(node -> node.fetch(path, mediaType));
     }
 
+    /** Looks for restored nodes also before a read, because a caller builds its writes on what it has read. */
     private <T> T send(Function<NodeHttp, T> request) {
+        return sendAtOnce(node -> {
+            lookForRestoredBeside(node);
+            return request.apply(node);
+        });
+    }
+
+    private <T> T sendAtOnce(Function<NodeHttp, T> request) {
         try {
             T answer = tryAlsoRemembered(request);
             importWait.end();

@@ -10,7 +10,6 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomLinks;
 import java.net.URI;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -44,8 +43,8 @@ public interface ControlPlane {
     /** Sets the one listener that is called when {@link #generation} has changed. It must not block. */
     void onNewGeneration(Runnable listener);
 
-    /** Asks those nodes of the user for their generation that are not in a list, and waits at most that long. */
-    void askUnlisted(List<URI> listed, Duration limit);
+    /** Asks those nodes of the user for their generation that are not in a list, and waits a short time. */
+    void askUnlisted(List<URI> listed);
 
     List<MemberRoom> roomsOf(Endpoint member);
 

@@ -85,7 +85,7 @@ final class GenerationGuard {
         if (newer.isPresent()) {
             throw refusal(node, told.isPresent(), newer.get());
         }
-        told.ifPresent(generation -> note(generation, Set.of()));
+        told.ifPresent(generation -> note(generation, Set.of(node)));
         return true;
     }
 
@@ -95,7 +95,7 @@ final class GenerationGuard {
                         && answer.header("Content-Type").orElse("").contains("problem+json"));
     }
 
-    /** Returns the generation that supersedes a node. One that tells none counts as restored if a restored node lists it. */
+    /** Returns the generation that supersedes a node. One that tells none counts as restored at the URL of a restored one. */
     private synchronized Optional<Generation> newerThan(URI node, Optional<Generation> told) {
         if (told.isEmpty()
                 && seen.values().stream().anyMatch(known -> known.nodes().contains(node))) {
@@ -120,16 +120,16 @@ final class GenerationGuard {
     }
 
     /**
-     * Notes the generation of a node, and the nodes that it has listed. One from the future counts only as some restore, so that
+     * Notes a generation, and URLs of its nodes. One from the future counts only as some restore, so that
      * neither a wrong clock nor a lying node can outdo the next import.
      */
-    void note(Generation told, Set<URI> listed) {
+    void note(Generation told, Set<URI> nodes) {
         if (told.number() == 0) {
             return;
         }
         boolean isInFuture = Generation.isInFuture(told.number(), clock.instant());
         long before = newest();
-        add(new SeenGeneration(isInFuture ? new Generation(told.installation(), 1) : told, listed))
+        add(new SeenGeneration(isInFuture ? new Generation(told.installation(), 1) : told, nodes))
                 .ifPresent(memory::keep);
         if (newest() != before) {
             onNewer.run();

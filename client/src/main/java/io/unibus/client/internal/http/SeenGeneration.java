@@ -8,7 +8,7 @@ import java.util.Set;
 /**
  * The newest generation of an installation that a client has seen.
  *
- * @param nodes the URLs that nodes of that generation have listed
+ * @param nodes the URLs that nodes of that generation have listed, or at which they have answered
  */
 public record SeenGeneration(Generation generation, Set<URI> nodes) {
     public SeenGeneration {

@@ -21,8 +21,6 @@ final class RoomPatrol {
     /** The number of idle histories with subscribers that one round checks, in turn. All are checked when the nodes change. */
     private static final int IDLE_HISTORIES = 4;
 
-    private static final Duration LOOK_FOR_RESTORED = Duration.ofSeconds(3);
-
     private final NodeFinder nodes;
     private final RoomDirectory directory;
     private final AdmissionTask admission;
@@ -73,6 +71,6 @@ final class RoomPatrol {
             turn = (turn + 1) % idle.size();
             idle.get(turn).input().checkEnd();
         }
-        nodes.lookForRestored(LOOK_FOR_RESTORED);
+        nodes.lookForRestored();
     }
 }

@@ -16,7 +16,6 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomLinks;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
@@ -103,7 +102,7 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     public void onNewGeneration(Runnable listener) {}
 
     @Override
-    public void askUnlisted(List<URI> listed, Duration limit) {}
+    public void askUnlisted(List<URI> listed) {}
 
     @Override
     public boolean preferReady() {
