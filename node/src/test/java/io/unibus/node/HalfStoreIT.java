@@ -115,6 +115,15 @@ final class HalfStoreIT {
     }
 
     @Test
+    void streamsWithoutTheirDatabaseAreRefusedAlsoByVerify() throws IOException {
+        Files.delete(data.resolve("unibus.db"));
+
+        assertThat(run("verify", ExitCode.CONFIGURATION).err()).contains("it is missing, while its streams are in");
+        assertThat(data.resolve("unibus.db")).doesNotExist();
+        assertRefused(ExitCode.CONFIGURATION, "it is missing, while its streams are in");
+    }
+
+    @Test
     void databaseFromBeforeARevocationIsRefusedUntilTheNoteIsDeleted() throws IOException {
         run("user revoke alice", ExitCode.OK);
         Files.copy(original.resolve("unibus.db"), data.resolve("unibus.db"), REPLACE_EXISTING);

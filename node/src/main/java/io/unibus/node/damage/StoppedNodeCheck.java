@@ -4,6 +4,7 @@ import io.unibus.embeddednats.internal.FileFault;
 import io.unibus.embeddednats.internal.ReplicaFolder;
 import io.unibus.node.disk.DamageEntry;
 import io.unibus.node.disk.StoreGuard;
+import io.unibus.node.disk.StreamKinds;
 import io.unibus.node.storage.NodeStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +39,8 @@ public final class StoppedNodeCheck {
                 NodeStore.requirePaired(dataDir);
             }
             guard.checkStoppedInventory(room -> !faults.isEmpty() || NodeStore.hasRoom(database, room));
+        } else if (!isReplicated && folders.stream().map(ReplicaFolder::stream).noneMatch(StreamKinds::isBucket)) {
+            NodeStore.requirePaired(dataDir);
         }
         DiskCheck.Counter counter = new DiskCheck.Counter(progress);
         for (ReplicaFolder folder : folders) {

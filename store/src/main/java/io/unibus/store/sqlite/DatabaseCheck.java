@@ -57,13 +57,17 @@ public final class DatabaseCheck {
     /**
      * Checks that a database belongs to the streams beside it.
      *
-     * @throws io.unibus.store.errors.StoreUnusableException when the streams are missing, or one is older than the other
+     * @throws io.unibus.store.errors.StoreUnusableException when one of them is missing, or older than the other
      */
     public static void requirePaired(Path database, PairedStreams streams) {
-        read(database, session -> {
-            new PairingCheck(streams, new SqliteErrors(database)).run(session);
-            return true;
-        });
+        PairingCheck check = new PairingCheck(streams, new SqliteErrors(database));
+        check.requireDatabase(database);
+        if (Files.exists(database)) {
+            read(database, session -> {
+                check.run(session);
+                return true;
+            });
+        }
     }
 
     public static boolean hasRoom(Path database, RoomId room) {
