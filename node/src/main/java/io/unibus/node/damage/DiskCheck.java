@@ -122,13 +122,17 @@ final class DiskCheck {
         }
     }
 
-    /** Forgets an accepted loss that is trimmed, and on a single node the read errors of a stream that has just read whole. */
+    /**
+     * Forgets an accepted loss that is trimmed, and on a single node the read errors of a stream that has just read whole. A cluster
+     * also forgets the accepted loss of a whole stream, whose replicas could otherwise never repair each other.
+     */
     private void forgetPastDamage(String stream, long first) {
         guard.damage()
                 .find(stream)
                 .filter(entry -> (entry.phase() == Phase.ACCEPTED
-                                && !entry.isOfWholeStream()
-                                && entry.summary().last() < first)
+                                && (entry.isOfWholeStream()
+                                        ? comparison.isPresent()
+                                        : entry.summary().last() < first))
                         || (comparison.isEmpty()
                                 && guard.hasFoundSinceStart(stream)
                                 && entry.faults().stream().allMatch(FileFault::isReadError)))

@@ -2,6 +2,7 @@ package io.unibus.node.damage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.node.damage.DamagedReplica.State;
+import io.unibus.node.disk.DamageEntry;
 import io.unibus.store.kv.Deadline;
 import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.damage.StreamLoss;
@@ -128,6 +129,7 @@ public final class KnownDamage implements StreamDamage {
                         .map(DamagedReplica::foundAt)
                         .max(Comparator.naturalOrder())
                         .orElseThrow(),
-                isAccepted));
+                isAccepted,
+                replicas.stream().allMatch(it -> it.fault().equals(DamageEntry.GONE))));
     }
 }

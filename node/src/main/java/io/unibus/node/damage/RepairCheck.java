@@ -168,7 +168,10 @@ final class RepairCheck {
 
     /** Returns whether the files read whole, and have each record that any node misses, as after a replay of Raft's log. */
     private boolean hasProvedFalse(DamageEntry entry) throws IOException, InterruptedException {
-        if (guard.hasWriteFailed() || guard.hasStuckStream() || !readsWhole(entry.stream())) {
+        if (entry.isOfWholeStream()
+                || guard.hasWriteFailed()
+                || guard.hasStuckStream()
+                || !readsWhole(entry.stream())) {
             return false;
         }
         List<FileFault> missed = known.replicasOf(entry.stream()).stream()

@@ -70,6 +70,11 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
                 .isPresent();
     }
 
+    /** Does not believe a server that reports itself as the only replica, as it does while it has no Raft group. */
+    private boolean isLostOnAllReplicas(String stream) {
+        return isLost(stream) && replicasOf(stream).count() >= configured(stream);
+    }
+
     /** Returns whether all replicas of a stream answer, and none is elected. */
     boolean isDeadlocked(String stream) {
         return hasNoLeader(stream) && replicasOf(stream).count() >= configured(stream);
@@ -111,7 +116,7 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
 
     /**
      * Returns the phase that an entry should have. A loss is remembered while nodes are away. That of a history ends when another
-     * replica leads, since a copy shows whether that has the same hole.
+     * replica leads, since a copy shows whether that has the same hole. No copy shows the loss of a whole stream.
      *
      * @param wasCopied whether a copy was tried, which shows more than a survey does
      */
@@ -122,8 +127,13 @@ record RepairPolicy(String ownName, ReplicaSurvey survey, Function<String, Set<S
         return switch (entry.phase()) {
             case DAMAGED -> isLost(entry.stream()) ? Phase.LOST : Phase.DAMAGED;
             case LOST ->
-                StreamKinds.isLog(entry.stream()) && source(entry.stream()).isPresent() ? Phase.DAMAGED : Phase.LOST;
-            case COPYING, ACCEPTED -> entry.phase();
+                StreamKinds.isLog(entry.stream())
+                                && !entry.isOfWholeStream()
+                                && source(entry.stream()).isPresent()
+                        ? Phase.DAMAGED
+                        : Phase.LOST;
+            case COPYING -> entry.isOfWholeStream() && isLostOnAllReplicas(entry.stream()) ? Phase.LOST : Phase.COPYING;
+            case ACCEPTED -> Phase.ACCEPTED;
         };
     }
 

@@ -21,8 +21,8 @@ public record DamageEntry(String stream, List<FileFault> faults, Instant foundAt
     /** The fault of which only a count tells, so that its range is that of the whole stream. */
     public static final String SHORTFALL = "its blocks lack records that the server counts";
 
-    /** The fault of a stream that was lost as a whole. It has no range, since the stream that replaces it has none of its sequences. */
-    static final FileFault GONE = FileFault.withoutRecords("the whole stream was lost");
+    /** The fault of a stream that was lost as a whole. It has no range, since its sequences are not known. */
+    public static final FileFault GONE = FileFault.withoutRecords("the whole stream was lost");
 
     /** Begins the text of a fault in a Raft folder. */
     public static final String IN_RAFT = "in Raft's files, ";

@@ -52,6 +52,21 @@ final class StoppedCheck {
         }
     }
 
+    /**
+     * Returns the streams of rooms whose folders a node of a cluster has lost since its server ended. A replica that has moved, or
+     * was deleted or replaced, went while the server ran. A store without the meta group is no cluster's, or is new as a whole.
+     */
+    List<String> vanishedReplicas(List<ReplicaFolder> folders) {
+        if (folders.stream().noneMatch(folder -> folder.stream().equals(ReplicaFolder.META))) {
+            return List.of();
+        }
+        return record.changedStreams().stream()
+                .filter(StreamKinds::isOfRooms)
+                .filter(stream -> folders.stream()
+                        .noneMatch(folder -> !folder.isRaft() && folder.stream().equals(stream)))
+                .toList();
+    }
+
     private List<FileFault> read(ReplicaFolder folder, ReadListener listener) throws IOException, InterruptedException {
         Map<Long, String> shortened = record.shortenedBlocks(folder);
         BlockScan scan = folder.scan(shortened, listener);

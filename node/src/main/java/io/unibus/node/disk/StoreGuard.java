@@ -191,6 +191,7 @@ public final class StoreGuard implements StoreListener, LogListener {
                 inventory.get().addStopped();
                 findLostStreams(stream -> true);
             }
+            check.vanishedReplicas(folders).forEach(this::foundVanished);
             isChecked.set(true);
         } catch (IOException e) {
             throw new IOException(
@@ -200,6 +201,15 @@ public final class StoreGuard implements StoreListener, LogListener {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the check of the files in " + store + " was interrupted");
+        }
+    }
+
+    /** Treats a replica without a folder as one that was set aside: the server copies it, unless the others have lost theirs too. */
+    private void foundVanished(String stream) {
+        if (setAside.copiesOf(stream).isEmpty()) {
+            damage.find(stream).ifPresent(damage::remove);
+            found(stream, List.of(DamageEntry.GONE));
+            damage.change(stream, Phase.COPYING);
         }
     }
 
@@ -261,9 +271,11 @@ public final class StoreGuard implements StoreListener, LogListener {
     public List<DamageEntry> checkStopped(ReadListener listener) throws IOException, InterruptedException {
         damage.load();
         StoppedCheck check = StoppedCheck.of(store);
-        for (ReplicaFolder folder : ReplicaFolder.in(store)) {
+        List<ReplicaFolder> folders = ReplicaFolder.in(store);
+        for (ReplicaFolder folder : folders) {
             damage.add(folder.stream(), check.whole(folder, listener));
         }
+        check.vanishedReplicas(folders).forEach(stream -> damage.add(stream, List.of(DamageEntry.GONE)));
         return damage.entries();
     }
 

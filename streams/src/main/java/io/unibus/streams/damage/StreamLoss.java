@@ -9,5 +9,6 @@ import java.time.Instant;
  * @param last no sequence after this one is lost; less than {@code first} if no record is known to be lost
  * @param foundAt when the last part of the damage was found
  * @param isAccepted whether the operator has accepted the loss, which brings nothing back
+ * @param isTotal whether the stream was lost as a whole, so that no range says what it had
  */
-public record StreamLoss(String stream, long first, long last, Instant foundAt, boolean isAccepted) {}
+public record StreamLoss(String stream, long first, long last, Instant foundAt, boolean isAccepted, boolean isTotal) {}

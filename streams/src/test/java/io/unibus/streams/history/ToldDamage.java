@@ -18,7 +18,7 @@ public final class ToldDamage implements StreamDamage {
     private final Map<String, StreamLoss> losses = new ConcurrentHashMap<>();
 
     public void lose(String stream, long first, long last) {
-        losses.put(stream, new StreamLoss(stream, first, last, Instant.now(), false));
+        losses.put(stream, new StreamLoss(stream, first, last, Instant.now(), false, false));
     }
 
     @Override

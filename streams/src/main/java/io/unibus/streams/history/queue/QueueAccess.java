@@ -129,7 +129,8 @@ public final class QueueAccess {
 
     private boolean hasLostFrameAfter(long position) {
         return losses.lossOfLog(room)
-                .filter(loss -> loss.first() > position && loss.last() >= loss.first())
+                .filter(loss -> (loss.isTotal() && !loss.isAccepted())
+                        || (loss.first() > position && loss.last() >= loss.first()))
                 .isPresent();
     }
 
