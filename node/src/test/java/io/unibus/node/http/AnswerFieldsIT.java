@@ -116,7 +116,9 @@ final class AnswerFieldsIT {
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(TrustedCa.contextOf(ca))
                 .build();
-        run("user add " + ADMIN + " --handle admin --admin --data-dir " + directory.resolve("a"));
+        for (String node : List.of("a", "b")) { // a node without users makes no backup
+            run("user add " + ADMIN + " --handle admin --admin --data-dir " + directory.resolve(node));
+        }
         client = UnibusClient.builder(replicated.http())
                 .identity(identityOf(ADMIN))
                 .stateless()

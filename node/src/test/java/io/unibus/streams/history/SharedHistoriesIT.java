@@ -118,7 +118,7 @@ final class SharedHistoriesIT {
     }
 
     private String status() {
-        return run("status --url " + node.http()).out();
+        return run("status --data-dir " + node.dataDir()).out();
     }
 
     private CommandRun run(String command) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.unibus.client.HostUser;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.storage.NodeStore;
+import io.unibus.protocol.Handle;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationTerms;
@@ -123,7 +124,7 @@ final class RestoredRevocationsTest {
         InvitationTerms terms = new InvitationTerms(
                 id,
                 Optional.empty(),
-                Optional.empty(),
+                Optional.of(new Handle("carol")),
                 UserRole.MEMBER,
                 uses,
                 Instant.now().plus(HangLimit.DURATION));
