@@ -32,6 +32,8 @@ final class ReleasedTypeScriptIT {
         Path library = ReleasedTree.copyLibrary(scenario, "typescript");
         leaveOut(library, WITH_JOBS_IN_A_HISTORY);
         leaveOut(library, WITH_A_PLAIN_QUEUE);
+        // One test starts a node itself, and connects with an identity that it never adds.
+        ReleasedTree.replaceOnce(library.resolve("test/stops.ts"), "['node', ", "['node', '--bus-auth', 'off', ");
         new NpmDirectory(library, Optional.empty()).installPackages();
 
         assertThat(tools.run(library, "npm", "test")).containsPattern("(?m) pass [1-9]");
