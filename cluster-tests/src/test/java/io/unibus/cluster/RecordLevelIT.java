@@ -48,6 +48,11 @@ final class RecordLevelIT {
         Path older = ReleasedTree.ofCommit(scenario.unibus(), RELEASE_0_6).resolve("node/target/unibus.jar");
         Cluster cluster = start();
         ClusterNode third = cluster.node(3);
+        String name = Await.value("the status", HangLimit.DURATION, third::status)
+                .object("cluster")
+                .orElseThrow()
+                .requiredString("name");
+        third.option("--cluster-name", name); // as the manual says for going back
 
         third.stop();
         third.install(older).restart();
