@@ -110,7 +110,8 @@ final class FuzzedDoorsIT {
         assertThat(bus.faults()).isEmpty();
         assertThat(node.log().lines().filter(line -> !EVENT.matcher(line).matches()))
                 .as("what an operator would have to look at")
-                .isEmpty();
+                .hasSize(enforced ? 0 : 1)
+                .allMatch(line -> line.contains("insecure: with bus-auth off, every user of this host"));
         assertThat(node.log().lines().count()).isLessThan((long) (MAX_LINES_A_MINUTE * (2 + busSeconds / 60)));
         assertThat(after.mebibytes()).isLessThan(MAX_MEBIBYTES);
         assertThat(serverAfter.mebibytes()).isLessThan(MAX_MEBIBYTES);
