@@ -42,12 +42,16 @@ final class FakeHost implements RunHost {
     private final IncomingJob job;
     private final FakeChildren children;
     private final Consumer<Optional<String>> fallAsleep;
+    private final Consumer<String> getStuck;
 
     @GuardedBy("this")
     private final Map<String, CallPart> steps = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private final Map<String, Duration> sleeps = new LinkedHashMap<>();
+
+    @GuardedBy("this")
+    private final Map<String, Duration> pauses = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private final List<RunEvent> events = new ArrayList<>();
@@ -72,7 +76,8 @@ final class FakeHost implements RunHost {
     private CompletableFuture<Boolean> alarm = new CompletableFuture<>();
 
     /** @param fallAsleep ends the attempt, and takes what the job would wait for for ever */
-    FakeHost(IncomingJob job, FakeChildren children, Consumer<Optional<String>> fallAsleep) {
+    FakeHost(IncomingJob job, FakeChildren children, Consumer<Optional<String>> fallAsleep, Consumer<String> getStuck) {
+        this.getStuck = getStuck;
         this.job = job;
         this.children = children;
         this.fallAsleep = fallAsleep;
@@ -172,6 +177,16 @@ final class FakeHost implements RunHost {
         fallAsleep.accept(awaitsChildren ? Optional.empty() : waits.passUntilFirstOf(names));
     }
 
+    @Override
+    public void restart() {
+        fallAsleep.accept(Optional.empty());
+    }
+
+    @Override
+    public void stick(String reason) {
+        getStuck.accept(reason);
+    }
+
     /** Returns the outcome of a poll, or else ends the attempt for that wait alone. */
     <T> T orLeave(String name, Optional<Ended<T>> outcome) {
         if (outcome.isEmpty()) {
@@ -193,6 +208,15 @@ final class FakeHost implements RunHost {
                     "step", "a step of this job has the name of this sleep: give each a name of its own");
         }
         return poll(name, isNew, Optional.ofNullable(sleeps.get(name)), () -> false, "its sleep", () -> true);
+    }
+
+    /** {@inheritDoc} A fake takes it for a sleep that lasts until then. */
+    @Override
+    public synchronized Optional<Ended<Boolean>> pause(String name, long untilMillis) {
+        requireRunning();
+        Duration left = Duration.ofMillis(Math.max(0, untilMillis - System.currentTimeMillis()));
+        boolean isNew = pauses.putIfAbsent(name, left) == null;
+        return poll(name, isNew, Optional.ofNullable(pauses.get(name)), () -> false, "its pause", () -> true);
     }
 
     @Override

@@ -63,7 +63,7 @@ public final class FakeJob implements IncomingJob {
     private Endpoint submitter;
     private MemberName submitterName = MemberName.of("alice");
     private volatile CallPart result = EMPTY;
-    private final FakeHost host = new FakeHost(this, children, this::fallAsleep);
+    private final FakeHost host = new FakeHost(this, children, this::fallAsleep, this::getStuck);
     private volatile RunSteps stepRun = new RunSteps(this, host);
 
     @GuardedBy("this")
@@ -480,6 +480,10 @@ public final class FakeJob implements IncomingJob {
     @Override
     public Optional<JobAnswer> storeQuestion(String name, JobQuestion question) {
         return host.orLeave(name, host.ask(name, question, /* inTurn= */ false));
+    }
+
+    private synchronized void getStuck(String reason) {
+        cancellation = cancellation.or(() -> Optional.of(new CallException("replay-diverged", reason)));
     }
 
     private synchronized void fallAsleep(Optional<String> forEver) {

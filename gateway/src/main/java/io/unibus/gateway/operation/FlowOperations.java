@@ -28,6 +28,11 @@ final class FlowOperations {
     static void sleep(OpenRequest request, JsonMap params) {
         JobStream stream = WorkOperations.streamOf(request, params);
         String name = params.requiredText("name");
+        Optional<Long> until = Params.within(params, "until_ms", 0, Long.MAX_VALUE);
+        if (until.isPresent()) {
+            pause(request, params, stream, name, until.get());
+            return;
+        }
         Duration duration = Duration.ofMillis(params.requiredInteger("duration_ms"));
         Function<IncomingJob, Boolean> sleep = job -> {
             job.storeSleep(name, duration);
@@ -35,6 +40,13 @@ final class FlowOperations {
         };
         request.succeed(
                 RunOperations.await(stream, params, host -> host.sleep(name, duration), sleep, over -> Json.object()));
+    }
+
+    private static void pause(OpenRequest request, JsonMap params, JobStream stream, String name, long until) {
+        if (!params.bool("pending").orElse(false) || params.integer("duration_ms").isPresent()) {
+            throw GatewayException.invalidParams("the field until_ms needs pending, and no duration_ms");
+        }
+        request.succeed(RunOperations.poll(stream, host -> host.pause(name, until), over -> Json.object()));
     }
 
     static void spawn(OpenRequest request, JsonMap params) {

@@ -143,6 +143,7 @@ final class RunPast {
                 }
             }
             case SKIP -> spans.remove(event.operation());
+            case RETRY, PROBE, PACE -> {}
             case KEEP -> spanOf(event.operation()).ifPresent(span -> span.keep = Optional.of(event));
             case END, FAIL, CANCEL ->
                 spanOf(event.operation()).filter(span -> span.to == NONE).ifPresent(span -> {
@@ -232,6 +233,7 @@ final class RunPast {
                 yield true;
             }
             case KEEP -> span.keep.isEmpty();
+            case RETRY, PROBE, PACE -> true;
             case END, FAIL, CANCEL -> {
                 awaited.remove(span.to);
                 giveUpInner(event);

@@ -86,11 +86,6 @@ final class RunRecorder {
                 && !(followsTimer && !rivals.get(0).thread.equals(handler));
         if (followsTimer && !isLoose) {
             timedOut = List.of(rivals.get(0).id);
-            // The thread of an interrupted step may note its cancel only after this beginning.
-            if (past.isClosedBy(rivals.get(0).id, Kind.CANCEL)
-                    || (past.hasBegun(rivals.get(0).id) && past.hasBegun(operation.id))) {
-                host.noteReplayedTimeOut(rivals.get(0).stored);
-            }
         }
         if (!operation.kind.isWait()) {
             caught.stream()
@@ -103,12 +98,17 @@ final class RunRecorder {
                 .filter(outcome -> !hasRepeatedTimer && age() - outcome.age() < RunPast.TIMER_MILLIS)
                 .map(RunEvent::operation)
                 .orElse("");
-        note(new RunEvent(Kind.BEGIN, operation.id, age(), outer, isLoose, prompter, ""), followsTimer && !isLoose);
+        note(eventOf(Kind.BEGIN, operation.id, age(), outer, isLoose, prompter, ""), followsTimer && !isLoose);
         if (firstNew.isEmpty() && !past.hasBegun(operation.id)) {
             firstNew = Optional.of(operation.id);
         } else if (firstNew.isPresent() && past.mayBeginAgain(operation.id) && !isStopped) {
-            unsent.add(new RunEvent(Kind.BEGIN, operation.id, notedAge, outer, isLoose, firstNew.get(), ""));
+            unsent.add(eventOf(Kind.BEGIN, operation.id, notedAge, outer, isLoose, firstNew.get(), ""));
         }
+    }
+
+    private static RunEvent eventOf(
+            Kind kind, String id, long age, String outer, boolean isLoose, String counts, String error) {
+        return new RunEvent(kind, id, age, outer, isLoose, RunEvent.Role.UNKNOWN, false, counts, error);
     }
 
     private boolean hasRunAlone(RunOperation step) {
@@ -122,7 +122,7 @@ final class RunRecorder {
     private void keep(Retry retry) {
         kept.add(retry);
         note(
-                new RunEvent(
+                eventOf(
                         Kind.KEEP,
                         retry.step.id,
                         age(),
@@ -152,12 +152,12 @@ final class RunRecorder {
         boolean decides = (operation.kind.isWait() || operation.failure.isPresent())
                 && !open.rivalsOf(operation).isEmpty();
         note(
-                new RunEvent(
+                eventOf(
                         operation.failure.isPresent() ? Kind.FAIL : Kind.END, operation.id, age(), "", false, "", ""),
                 decides);
         if (operation.failure.isEmpty()) { // later replays know a stored step by its last try
             past.unclosedRetryOf(operation.id)
-                    .ifPresent(id -> note(new RunEvent(Kind.END, id, age(), "", false, "", ""), false));
+                    .ifPresent(id -> note(eventOf(Kind.END, id, age(), "", false, "", ""), false));
         }
     }
 
@@ -168,18 +168,12 @@ final class RunRecorder {
         cancels.add(operation.id);
         if (operation.kind == RunOperation.Kind.STEP) {
             timedOut = cancels;
-            boolean hasLostRace = operation.outer.stream().anyMatch(step -> step.isSealed);
-            if (past.isClosedBy(operation.id, Kind.CANCEL)
-                    && !hasLostRace
-                    && age() - ageOfLastEvent() >= RunPast.TIMER_MILLIS) {
-                host.noteReplayedTimeOut(operation.stored);
-            }
         }
-        note(new RunEvent(Kind.CANCEL, operation.id, age(), "", false, open.innerCounts(operation), ""), true);
+        note(eventOf(Kind.CANCEL, operation.id, age(), "", false, open.innerCounts(operation), ""), true);
     }
 
     void skip(String id) {
-        note(new RunEvent(Kind.SKIP, id, age(), "", false, "", ""), false);
+        note(eventOf(Kind.SKIP, id, age(), "", false, "", ""), false);
     }
 
     private void note(RunEvent event, boolean decides) {
@@ -248,7 +242,7 @@ final class RunRecorder {
                 timedOut.stream().flatMap(past::cancelledInside).forEach(ids::add);
             }
         }
-        ids.forEach(id -> unsent.add(new RunEvent(Kind.SKIP, id, age(), "", false, "", "")));
+        ids.forEach(id -> unsent.add(eventOf(Kind.SKIP, id, age(), "", false, "", "")));
         return !ids.isEmpty();
     }
 }

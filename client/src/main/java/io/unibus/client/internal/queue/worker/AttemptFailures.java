@@ -3,12 +3,9 @@ package io.unibus.client.internal.queue.worker;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.record.QueueRecord;
-import io.unibus.client.internal.run.JobLabel;
-import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.protocol.MalformedException;
-import io.unibus.protocol.message.MessageLimits;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -18,7 +15,6 @@ final class AttemptFailures {
 
     private final ClientRuntime runtime;
     private final LedgerJob job;
-    private final JobLabel label;
     private final long token;
 
     /** The failed attempts since the job was submitted or retried by hand. */
@@ -26,11 +22,7 @@ final class AttemptFailures {
 
     private long backoff = 1_000;
 
-    /** The first step whose native time-out the run has replayed. */
-    private Optional<String> timedOutStep = Optional.empty();
-
-    AttemptFailures(ClientRuntime runtime, LedgerJob job, JobLabel label) {
-        this.label = label;
+    AttemptFailures(ClientRuntime runtime, LedgerJob job) {
         this.runtime = runtime;
         this.job = job;
         this.token = job.token();
@@ -39,10 +31,6 @@ final class AttemptFailures {
 
     void setBackoff(long millis) {
         backoff = millis;
-    }
-
-    void noteReplayedTimeOut(String step) {
-        timedOutStep = timedOutStep.or(() -> Optional.of(step));
     }
 
     /** Returns a failure that another attempt follows, after the backoff. */
@@ -70,21 +58,6 @@ final class AttemptFailures {
 
     private QueueRecord failure(String code, String text, Optional<Duration> delay) {
         long due = delay.map(wait -> runtime.millis() + wait.toMillis()).orElse(0L);
-        return new QueueRecord.Fail(job.id(), token, code, withAdvice(text, delay.isEmpty()), delay.isEmpty(), due);
-    }
-
-    /** Names a replayed time-out. The text of a permanent failure stays as it is, since a parent or a caller may compare it. */
-    private String withAdvice(String text, boolean isPermanent) {
-        if (timedOutStep.isEmpty()) {
-            return text;
-        }
-        String advice = "A native time-out of an earlier run counts as the outcome of the step '" + timedOutStep.get()
-                + "'. Put the time-out inside the step's work, where it is an ordinary failure that each attempt tries again.";
-        if (isPermanent) {
-            ClientLog.warn("job {0} has failed. {1}", label, advice);
-            return text;
-        }
-        int length = Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH - advice.length() - 1);
-        return text.substring(0, length) + "\n" + advice;
+        return new QueueRecord.Fail(job.id(), token, code, text, delay.isEmpty(), due);
     }
 }

@@ -92,6 +92,11 @@ final class JobDecisions {
         return events.pastIn(notesOf(waits.query(job -> job)));
     }
 
+    /** Returns the number of runs since the last one that has stored events, including this one. */
+    long runsWithoutEvents() {
+        return events.runsAfter(notesOf(waits.query(job -> job)));
+    }
+
     private List<RecordNote> notesOf(LedgerJob parent) {
         List<RecordRef> records = waits.query(
                 job -> parent.steps().stream().map(LedgerJob.Step::value).toList());

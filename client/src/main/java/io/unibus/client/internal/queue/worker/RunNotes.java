@@ -57,9 +57,8 @@ final class RunNotes {
                 new TreeMap<>(Comparator.comparingLong(Place::token).thenComparingInt(Place::number));
         for (RecordNote note : notes) {
             BinaryInput in = note.read();
-            JoinFailures.read(in);
-            long run = in.isAtEnd() ? token : in.number();
-            if (run != token) {
+            long run = runOf(in);
+            if (run != 0 && run != token) {
                 in.repeat(() -> {
                     Place place = new Place(run, in.count());
                     RunEvent.read(in).ifPresent(event -> events.put(place, event));
@@ -68,6 +67,17 @@ final class RunNotes {
         }
         pastBytes = notes.stream().mapToLong(RecordNote::size).sum();
         return List.copyOf(events.values());
+    }
+
+    /** Reads a note up to its events, and returns the token of their run; 0 if it has none. */
+    private static long runOf(BinaryInput note) {
+        JoinFailures.read(note);
+        return note.isAtEnd() ? 0 : note.number();
+    }
+
+    /** Returns the number of runs after the last one with events in some notes, up to this one. */
+    long runsAfter(List<RecordNote> notes) {
+        return token - notes.stream().mapToLong(note -> runOf(note.read())).max().orElse(0);
     }
 
     /** Returns false if the job has too many events, so that this one is left out. */
