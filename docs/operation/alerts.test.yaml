@@ -184,6 +184,19 @@ tests:
             exp_annotations:
               summary: "A question of mail in q has been open for a day"
               description: "`unibus job questions` shows who can answer it."
+  - name: a stuck job is told also while a worker tries it again
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_stuck_jobs{room="q", service="mail"}', values: "1x5 0 1" }
+      - { series: 'unibus_queue_stuck_jobs{room="q", service="fine"}', values: "0x7" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: UnibusJobsStuck
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: mail }
+            exp_annotations:
+              summary: "Jobs of mail in q are stuck"
+              description: "Their replays diverge. `unibus job show` names the steps and the cure."
   - name: failed jobs are told until they are dealt with
     interval: 1m
     input_series:

@@ -112,6 +112,12 @@ groups:
         annotations:
           summary: "A question of {{ $labels.service }} in {{ $labels.room }} has been open for a day"
           description: "`unibus job questions` shows who can answer it."
+      - alert: UnibusJobsStuck
+        expr: max_over_time(unibus_queue_stuck_jobs[5m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Jobs of {{ $labels.service }} in {{ $labels.room }} are stuck"
+          description: "Their replays diverge. `unibus job show` names the steps and the cure."
       - alert: UnibusJobsFailed
         expr: unibus_queue_jobs{state="failed"} > 0
         for: 5m

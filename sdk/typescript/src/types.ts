@@ -375,6 +375,8 @@ export interface ServiceStats {
   readonly failedTotal: number;
   readonly cancelledTotal: number;
   readonly oldestWaitingAt?: Date;
+  /** How many of the waiting and delayed jobs are stuck, since their replays diverge. */
+  readonly stuck: number;
 }
 
 export interface JobResult extends Content {

@@ -451,6 +451,8 @@ class JobInfo:
     waits_for: Literal["signal", "children", "space"] | None = None
     """What a delayed job waits for. Its `due_at` is then the time-out, if the wait has one."""
     awaited_signal: str | None = None
+    stuck: str | None = None
+    """Why its last replay has diverged. Such a job uses up no attempts, and goes on once its handler fits its past."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False, repr=False)
@@ -497,6 +499,8 @@ class ServiceStats:
     failed_total: int
     cancelled_total: int
     oldest_waiting_at: datetime | None
+    stuck: int = 0
+    """How many of the waiting and delayed jobs are stuck, since their replays diverge."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

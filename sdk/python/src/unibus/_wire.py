@@ -277,6 +277,7 @@ def job(wire: Json) -> data.JobInfo:
         signals=tuple(map(_signal_info, wire.get("signals", ()))),
         waits_for=wire.get("waits_for"),
         awaited_signal=wire.get("awaited_signal"),
+        stuck=wire.get("stuck"),
     )
 
 
@@ -382,6 +383,7 @@ def _service_stats(wire: Json) -> data.ServiceStats:
         failed_total=wire["failed_total"],
         cancelled_total=wire["cancelled_total"],
         oldest_waiting_at=_optional_time(wire.get("oldest_waiting_at")),
+        stuck=wire.get("stuck", 0),
     )
 
 

@@ -75,4 +75,10 @@ public interface JobDetails {
 
     /** Returns the name of the signal that it waits for. */
     Optional<String> awaitedSignal();
+
+    /**
+     * Returns why the last replay has diverged, if the job is stuck. Such a job uses up no attempts. It is tried again after a pause, and
+     * goes on once its handler fits its past.
+     */
+    Optional<String> stuck();
 }

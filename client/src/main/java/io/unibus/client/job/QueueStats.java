@@ -16,6 +16,9 @@ public interface QueueStats {
 
         long running();
 
+        /** Returns how many of the waiting and delayed jobs are {@linkplain JobDetails#stuck stuck}. */
+        long stuck();
+
         /** Returns the number of failed jobs that the queue still has. */
         long failed();
 

@@ -41,7 +41,8 @@ public final class JobViews {
         JsonMap fields = Json.object()
                 .withOptional("parent", job.parent())
                 .withOptional("waits_for", job.waitsFor().map(JsonViews::word))
-                .withOptional("awaited_signal", job.awaitedSignal());
+                .withOptional("awaited_signal", job.awaitedSignal())
+                .withOptional("stuck", job.stuck());
         List<JobDetails.ChildInfo> children = job.children();
         List<JobDetails.SignalInfo> signals = job.signals();
         fields = children.isEmpty() ? fields : fields.with("children", JsonViews.list(children, JobViews::child));
@@ -126,6 +127,7 @@ public final class JobViews {
                 .with("waiting", service.waiting())
                 .with("delayed", service.delayed())
                 .with("running", service.running())
+                .with("stuck", service.stuck())
                 .with("failed", service.failed())
                 .with("done_total", service.doneTotal())
                 .with("failed_total", service.failedTotal())

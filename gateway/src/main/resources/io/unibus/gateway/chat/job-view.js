@@ -132,6 +132,7 @@ function factsOf(room, job) {
     Submitter: room.nameOf(job.submitter),
     Worker: job.worker && room.nameOf(job.worker),
     Error: job.phase === 'failed' && job.error,
+    Stuck: job.stuck && el('bdi', '', job.stuck),
     Submitted: moment(job.submitted_at),
     Due: job.due_at && moment(job.due_at),
     Ended: job.ended_at && moment(job.ended_at),

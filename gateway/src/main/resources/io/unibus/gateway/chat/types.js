@@ -14,7 +14,7 @@
  *   submitter: string, phase?: string, worker?: string, error?: string, priority?: number, group?: string, schedule?: string,
  *   due_at?: string, ended_at?: string, cancelling?: boolean, progress?: string, steps?: string[], errors?: FailedAttempt[],
  *   parent?: string, children?: ChildInfo[], child_counts?: Record<string, number>, signals?: SignalInfo[], waits_for?: string,
- *   awaited_signal?: string }} Job
+ *   awaited_signal?: string, stuck?: string }} Job
  * @typedef {{ name: string, id: string, phase: string, error?: string }} ChildInfo
  * @typedef {{ id: string, job: string, service: string, name: string, text: string, choices: string[], allow: string[],
  *   asked_at: string, due_at?: string, may_answer: boolean }} Question

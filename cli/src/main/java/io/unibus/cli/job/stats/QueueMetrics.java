@@ -16,6 +16,7 @@ import java.util.function.ToLongFunction;
 /** Prints the counts of a queue in the text format of Prometheus. Subjects and services have no characters that need an escape. */
 public final class QueueMetrics {
     private static final String JOBS = "unibus_queue_jobs";
+    private static final String STUCK = "unibus_queue_stuck_jobs";
     private static final String ENDED = "unibus_queue_jobs_ended_total";
     private static final String OLDEST = "unibus_queue_oldest_waiting_seconds";
     private static final String FULLNESS = "unibus_queue_fullness_ratio";
@@ -73,6 +74,8 @@ public final class QueueMetrics {
         samples(JOBS, state("delayed"), ServiceStats::delayed);
         samples(JOBS, state("running"), ServiceStats::running);
         samples(JOBS, state("failed"), ServiceStats::failed);
+        family(STUCK, "gauge", "Waiting and delayed jobs whose last replay has diverged.");
+        samples(STUCK, "", ServiceStats::stuck);
         family(ENDED, "counter", "Jobs that have ended.");
         samples(ENDED, state("done"), ServiceStats::doneTotal);
         samples(ENDED, state("failed"), ServiceStats::failedTotal);

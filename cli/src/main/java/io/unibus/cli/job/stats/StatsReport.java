@@ -49,6 +49,11 @@ public record StatsReport(
     public void print(PrintWriter out, String room, Instant now) {
         printCounts(out, now);
         out.println();
+        stats.services().stream()
+                .filter(service -> service.stuck() > 0)
+                .forEach(service -> out.println("Stuck jobs of " + service.service() + ": " + service.stuck()
+                        + ". Their replays diverge: `unibus job list " + room
+                        + "` marks them, and `unibus job show` says why."));
         loads.forEach(load -> load.obstacle()
                 .ifPresent(obstacle -> out.println(
                         PrintableText.of("Work for " + load.service() + " is waiting: " + obstacle.text() + "."))));

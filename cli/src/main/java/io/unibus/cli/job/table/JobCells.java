@@ -29,9 +29,12 @@ public final class JobCells {
     }
 
     public static String state(JobDetails job) {
-        return job.isCancelling()
-                ? "running (cancelling)"
-                : withError(JsonViews.word(job.phase()), job.info().error());
+        if (job.isCancelling()) {
+            return "running (cancelling)";
+        }
+        return withError(
+                JsonViews.word(job.phase()),
+                job.stuck().map(reason -> "stuck").or(job.info()::error));
     }
 
     static String withError(String state, Optional<String> error) {

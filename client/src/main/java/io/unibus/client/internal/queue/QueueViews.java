@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Copies the state of the ledger into the values of the API. Call it with the ledger's monitor. */
 final class QueueViews {
@@ -48,7 +49,8 @@ final class QueueViews {
             List<JobDetails.ChildInfo> children,
             List<JobDetails.SignalInfo> signals,
             Optional<JobDetails.WaitReason> waitsFor,
-            Optional<String> awaitedSignal)
+            Optional<String> awaitedSignal,
+            Optional<String> stuck)
             implements JobDetails {}
 
     private record Schedule(
@@ -68,6 +70,7 @@ final class QueueViews {
             long waiting,
             long delayed,
             long running,
+            long stuck,
             long failed,
             long doneTotal,
             long failedTotal,
@@ -165,7 +168,15 @@ final class QueueViews {
                         .map(one -> new JobDetails.SignalInfo(one.name(), one.sender(), members.nameOf(one.sender())))
                         .toList(),
                 reason,
-                signal);
+                signal,
+                stuckReasonOf(job));
+    }
+
+    private static Optional<String> stuckReasonOf(LedgerJob job) {
+        return Optional.of(job.flow().label())
+                .filter(label ->
+                        job.status() == LedgerJob.Status.WAITING && label.startsWith(QueueRecord.Wait.STUCK_PREFIX))
+                .map(label -> label.substring(QueueRecord.Wait.STUCK_PREFIX.length()));
     }
 
     private List<JobDetails.ChildInfo> childrenOf(LedgerJob job) {
@@ -233,6 +244,10 @@ final class QueueViews {
                     in.apply(JobPhase.WAITING).size(),
                     in.apply(JobPhase.DELAYED).size(),
                     in.apply(JobPhase.RUNNING).size(),
+                    Stream.of(JobPhase.WAITING, JobPhase.DELAYED)
+                            .flatMap(phase -> in.apply(phase).stream())
+                            .filter(job -> stuckReasonOf(job).isPresent())
+                            .count(),
                     in.apply(JobPhase.FAILED).size(),
                     service.doneTotal(),
                     service.failedTotal(),
