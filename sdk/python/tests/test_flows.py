@@ -83,6 +83,20 @@ class FakeFlowsTest(ValuesContract):
         with self.assertRaisesRegex(unibus.PermanentError, "gone"):
             await FakeJob("", children=children).run(handler)
 
+    @asynchronous
+    async def test_success_fails_with_a_child_that_was_neither_delayed_nor_joined(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            await job.spawn("later", "read", delay=60)
+            await job.spawn("unknown", "mail")
+            await job.join([await job.spawn("seen", "read")], return_exceptions=True)
+            if job.text:
+                await job.spawn("receipt", "read")
+
+        children = {"read": unibus.CallError("gone", "no such page")}
+        await FakeJob("", children=children).run(handler)
+        with self.assertRaisesRegex(unibus.PermanentError, "the child 'receipt' has failed"):
+            await FakeJob("receipt", children=children).run(handler)
+
     def test_signal_counts_once_and_only_from_an_allowed_sender(self) -> None:
         def handler(job: sync.IncomingJob) -> list[str]:
             return [job.wait_for_signal("go", allow=["editor"]).text for _ in range(turns)]

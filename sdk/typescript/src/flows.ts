@@ -31,7 +31,10 @@ export interface SignalOptions extends WaitOptions {
 export interface JobFlows {
   /** Shows at most 64 KiB to those who follow the job's `output`. It never waits for them, and stores nothing. */
   emit(body: Body): Promise<void>;
-  /** Starts a child once, however often the handler runs. It is named like a step. It is cancelled when this job ends, so join it. */
+  /**
+   * Starts a child once, however often the handler runs. It is named like a step.
+   * If the handler succeeds without joining it, the job waits for the child and fails with it, unless the child has a delay.
+   */
   spawn(name: string, service: string, body?: JobBody, options?: Omit<ChildRequest, 'service' | 'body'>): Promise<ChildJob>;
   /** Starts many children with few writes. Those of a `Map` or an object are named `name[key]`, and others `name[0]` and so on. */
   spawnAll(

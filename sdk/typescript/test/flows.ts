@@ -26,6 +26,8 @@ const cases: [string, (job: WorkerJob) => Promise<unknown>][] = [
   ['[]', async ({ spawnAll, join }) => join(await spawnAll('none', []))],
   ['deadline', async ({ spawn, join }) => join([await spawn('a', 'nobody')], { timeoutMs: 0 })],
   ['child-unknown', ({ join }) => join([{ name: 'a', id: '' }])],
+  ['no-number', ({ spawn }) => spawn('a', 'double', 'odd')],
+  ['sent', ({ spawn }) => Promise.all([spawn('a', 'double', '1'), spawn('b', 'double', 'odd', { delayMs: 60_000 })]).then(() => 'sent')],
   ['invalid-child', ({ spawn }) => spawn('a', 'double', '', Object({ key: 'k' }))],
   ['undefined', async ({ waitForSignal }) => String(await waitForSignal('go', { allow: [bob.endpoint], timeoutMs: 20 }))],
   ['signal-name-reused', ({ waitForSignal }) => waitForSignal('go').then(() => waitForSignal('go'))],

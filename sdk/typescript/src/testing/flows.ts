@@ -33,6 +33,8 @@ export class FakeFlows implements FlowStore {
   /** The tick at which each child has ended, or nothing if it stays open. */
   readonly #ends = new Map<string, Promise<number | undefined>>();
   readonly #joins = new Set<string>();
+  /** The names of the children that the handler has begun to join. */
+  readonly #joined = new Set<string>();
   readonly #host: FakeHost;
   readonly #submitter: string;
   readonly #budget: StepBudget;
@@ -65,6 +67,7 @@ export class FakeFlows implements FlowStore {
     const children = names.map((each) => this.#childNamed(each));
     if (timeoutMs !== undefined) this.#budget.countAsStep(name);
     this.#joins.add(name);
+    for (const each of names) this.#joined.add(each);
     const poll = this.#host.poll(name, { timeoutMs, providedAt: () => this.#endOf(children) }, () => this.#outcomesOf(children, timeoutMs));
     if (poll === 'pending') return poll;
     await this.#endOf(children); // a changed handler may join further children under this name
@@ -109,6 +112,15 @@ export class FakeFlows implements FlowStore {
       }
       return outcome ?? { name, id, error: new CallError('deadline', `The child '${name}' was open at the time-out`, { ran: 'unknown' }) };
     });
+  }
+
+  /** Runs the children for which a job waits after its handler has succeeded, and throws the first failure. An open one holds nothing up. */
+  async awaitUnjoined(): Promise<void> {
+    const isDelayed = ({ delayMs, at }: SpawnedChild) => Boolean(delayMs) || (at?.getTime() ?? 0) > Date.now();
+    const awaited = [...this.children.values()].filter((child) => !this.#joined.has(child.name) && !isDelayed(child));
+    await this.#endOf(awaited);
+    const error = awaited.map(({ name }) => this.#outcomes.get(name)?.error).find(Boolean);
+    if (error) throw new PermanentError(error.code, `The handler has returned without a join. ${error.message}`);
   }
 
   /** Forgets the children that are not done, as the retry of their parent does. */

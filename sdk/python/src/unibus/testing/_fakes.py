@@ -259,6 +259,7 @@ class FakeJob(IncomingJob):
             try:
                 result = await _outcome_of(attempt.task, attempt.run)
                 if not (attempt.run.asleep or attempt.code):
+                    attempt.flows.check_unjoined()
                     return content_of(attempt.reply if result is None else result)
             except asyncio.CancelledError:
                 if not attempt.code:

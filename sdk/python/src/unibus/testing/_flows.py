@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import copy
 import inspect
+import time
 import uuid
 from collections.abc import Mapping
 from dataclasses import replace
@@ -40,6 +41,7 @@ class FakeFlows:
         self._ids: dict[str, str] = {}
         self._ended: dict[str, Content | CallError] = {}
         self._joins: set[str] = set()
+        self._joined: set[str] = set()
         self._heard: dict[str, JobSignal | None] = {}
 
     def submitting(self, options: list[Json]) -> Scope:
@@ -78,6 +80,7 @@ class FakeFlows:
         if timeout_ms is not None:
             self.steps.count(name)
         self._joins.add(name)
+        self._joined.update(children)
         late = next((child for child in children if child not in self._ended), None)
         advice = f"its child {late!r}: give its result to FakeJob(children=...)"
         ended = self.clock.poll(name, timeout_ms, lambda: children if late is None else None, advice)
@@ -107,6 +110,13 @@ class FakeFlows:
     def withdraw(self, name: str) -> None:
         """Leaves the signal that a cancelled wait has found to the next one."""
         self._heard.pop(name, None)
+
+    def check_unjoined(self) -> None:
+        """Raises the first failure among the children for which a job waits after its handler has succeeded."""
+        for name, request in self.spawned.items():
+            is_delayed = request.delay or (request.at and request.at.timestamp() > time.time())
+            if isinstance(end := self._ended.get(name), CallError) and not (is_delayed or name in self._joined or end.code == "cancelled"):
+                raise PermanentError(end.code, f"the handler has returned, but the child {name!r} has failed: {end.message}")
 
     def keep_only_done(self) -> None:
         """Forgets the children that are not done, as the retry of their parent does."""

@@ -35,7 +35,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.logging.Logger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -410,33 +409,6 @@ final class FlowPromisesTest {
         world.alice.in(scene.room).allow(world.bob.endpoint(), MemberRights.READ);
 
         assertThat(scene.room.history().last()).isEqualTo(before + 1);
-    }
-
-    @Test
-    void workerWarnsOnceOfChildrenThatNobodyHasJoined() {
-        Logger log = Logger.getLogger(UnibusClient.class.getName());
-        List<String> warnings = new ArrayList<>();
-        log.setFilter(record -> record.getMessage().contains("without joining") && warnings.add(record.getMessage()));
-        upgradeAndWork(job -> joinAll(job, List.of(CHILD)));
-        scene.jobs(world.bob).work("forgetful", job -> job.spawn("mail", JobRequest.to("absent")));
-        scene.jobs(world.bob).work("selective", job -> {
-            job.spawn("mail", JobRequest.to("absent"));
-            joinAll(job, List.of(CHILD));
-        });
-        try {
-            scene.submit(JOB);
-            world.time.pass(MOMENT);
-            assertThat(warnings).isEmpty();
-            scene.submit(JobRequest.to("forgetful"));
-            scene.submit(JobRequest.to("forgetful"));
-            world.time.pass(MOMENT);
-            assertThat(warnings).hasSize(1);
-            scene.submit(JobRequest.to("selective"));
-            world.time.pass(MOMENT);
-        } finally {
-            log.setFilter(null);
-        }
-        assertThat(warnings).hasSize(2);
     }
 
     @Test

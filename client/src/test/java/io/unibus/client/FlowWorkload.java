@@ -117,7 +117,12 @@ final class FlowWorkload {
                 answered(job, child.id() + " in attempt " + job.attempt(), isDone);
             }
             case ORPHANS -> {
-                job.spawnAll("orphan", List.of(request("child", "endless"), request("nobody", "")));
+                job.spawn("unjoined", request("child", "slow"));
+                job.spawnAll(
+                        "orphan",
+                        List.of(
+                                request("child", "endless").delay(MOMENT),
+                                request("nobody", "").delay(MOMENT)));
                 job.sleep("nap", time.upTo(LEASE));
             }
             case APPROVAL -> awaitApproval(job, SignalWait.named("approve"));

@@ -8,6 +8,8 @@ import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.run.RunHost;
+import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
@@ -18,6 +20,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -44,6 +48,16 @@ final class IdleRunsTest {
             handler.handle(job);
         });
         world.time.pass(MOMENT);
+    }
+
+    private FutureTask<Boolean> fork(Runnable branch) {
+        FutureTask<Boolean> task = new FutureTask<>(branch, true);
+        world.bob.process().executor(ClientRuntime.Work.CALLS).execute(task);
+        return task;
+    }
+
+    private void pause(Duration time) {
+        world.bob.process().await(() -> false, time);
     }
 
     private void occupySlot(Duration time) {
@@ -78,6 +92,11 @@ final class IdleRunsTest {
             job.sleep("nap", MOMENT);
             job.reply(job.step("print", scratch::get));
         });
+
+        assertEachJobReturnsItsText();
+    }
+
+    private void assertEachJobReturnsItsText() {
         List<String> texts = List.of("a", "b", "c", "d", "e");
         List<JobHandle> jobs =
                 scene.jobs(world.alice).submitAll(texts.stream().map(JOB::text).toList());
@@ -96,22 +115,67 @@ final class IdleRunsTest {
     }
 
     @Test
-    void handlerThatHasCaughtTheErrorOfAStepGoesOnWithoutAReplay() {
-        List<String> charges = new ArrayList<>();
+    void handlerThatHasCaughtTheErrorOfAStepIsReplayedToo() {
+        AtomicReference<String> scratch = new AtomicReference<>("");
         work(ONE_SLOT, job -> {
+            scratch.set(job.text());
             try {
-                job.step("card", () -> {
-                    charges.add(job.id());
+                job.step("count", () -> {
                     throw new IOException("declined");
                 });
             } catch (IOException e) {
                 job.sleep("settle", MOMENT);
             }
+            job.reply(job.step("print", scratch::get));
         });
 
-        scene.jobs(world.alice).submitAll(Collections.nCopies(3, JOB)).forEach(job -> job.await(LONG));
+        assertEachJobReturnsItsText();
+    }
 
-        assertThat(charges).hasSize(3).doesNotHaveDuplicates();
+    @Test
+    void branchThatEndsAPauseIsReplayedAndLendsTheSlotAfterItsStep() {
+        AtomicReference<String> scratch = new AtomicReference<>("");
+        List<String> printed = new ArrayList<>();
+        work(ONE_SLOT, job -> {
+            scratch.set(job.text());
+            FutureTask<Boolean> wait = fork(() -> job.sleep("nap", LONG));
+            pause(Duration.ofMillis(500));
+            job.step("print", () -> "" + printed.add(job.text() + scratch.get()));
+            world.bob.process().await(wait::isDone, LONG);
+        });
+
+        scene.jobs(world.alice).submitAll(List.of(JOB.text("a"), JOB.text("b"), JOB.text("c")));
+        world.time.pass(MOMENT.plus(SECOND));
+
+        assertThat(printed).containsExactlyInAnyOrder("aa", "bb", "cc");
+    }
+
+    @Test
+    void replayThatKeepsItsSlotDoesNotStarveOthersWithShortSleeps() {
+        work(ONE_SLOT, job -> {
+            if (job.text().equals("loop") && runs.size() == 1) {
+                RunHost host = ((RunHost.Provider) job).host();
+                assertThat(host.pause("nap", world.bob.process().millis() + 60_000))
+                        .isEmpty();
+                var unused = host.watch(List.of("nap"), RunHost.State.IDLE);
+                pause(SECOND);
+                CompletableFuture<RunHost.Wake> wake = host.watch(List.of("nap"), RunHost.State.RESUMING);
+                world.bob.process().await(wake::isDone, MOMENT);
+                assertThat(wake).isCompletedWithValue(RunHost.Wake.PARK);
+                host.park(List.of("nap"));
+            }
+            while (job.text().equals("loop")) {
+                job.sleep("beat", SECOND);
+            }
+        });
+        scene.submit(JOB.text("loop"));
+        scene.submit(JOB).await(MOMENT);
+        world.time.pass(MOMENT);
+        JobHandle other = scene.submit(JOB);
+        world.time.pass(MOMENT);
+
+        assertThat(other.details().phase()).isEqualTo(JobPhase.WAITING);
+        other.await(Duration.ofSeconds(10));
     }
 
     @Test

@@ -191,6 +191,7 @@ final class QuestionPromisesTest {
 
     @Test
     void answerMayChangeWhileNothingRestsOnIt() {
+        scene.jobs(world.bob).work("other", child -> {});
         JobHandle job = start(run -> {
             run.spawn("before", JobRequest.to("other"));
             String answer = run.ask(refund()).orElseThrow().text();

@@ -8,7 +8,9 @@ import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,10 @@ final class FakeChildren {
 
     @GuardedBy("this")
     private final Map<Join, List<ChildOutcome>> joins = new HashMap<>();
+
+    /** The names of the children that the handler has begun to join. */
+    @GuardedBy("this")
+    private final Set<String> joined = new HashSet<>();
 
     @GuardedBy("this")
     private int countAtLastRun;
@@ -65,6 +71,40 @@ final class FakeChildren {
         for (String name : beginRun()) {
             run(named(name)).ifPresent(this::end);
         }
+    }
+
+    synchronized void noteJoin(List<String> names) {
+        joined.addAll(names);
+    }
+
+    /** Runs the children for which a job waits after its handler has succeeded, and throws the first failure. An open one holds nothing up. */
+    void awaitUnjoined() throws InterruptedException {
+        List<String> awaited = unjoined();
+        for (String name : open(awaited)) {
+            run(named(name)).ifPresent(this::end);
+        }
+        List<String> stillOpen = open(awaited);
+        for (String name : awaited) {
+            Optional<CallException> error = outcomeOf(name).error().filter(any -> !stillOpen.contains(name));
+            if (error.isPresent()) {
+                throw JobFailureException.permanent(
+                        error.get().code(),
+                        "the handler has returned, but " + error.get().getMessage());
+            }
+        }
+    }
+
+    private synchronized List<String> unjoined() {
+        Set<String> given = joined;
+        return children.values().stream()
+                .filter(child -> !given.contains(child.job().name()) && !isDelayed(child.request()))
+                .map(child -> child.job().name())
+                .toList();
+    }
+
+    private static boolean isDelayed(JobRequest request) {
+        return request.delay().filter(delay -> !delay.isZero()).isPresent()
+                || request.at().filter(Instant.now()::isBefore).isPresent();
     }
 
     private synchronized List<String> beginRun() {

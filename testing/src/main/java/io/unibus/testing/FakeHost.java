@@ -231,6 +231,7 @@ final class FakeHost implements RunHost {
         timeout.ifPresent(FakeLimits::requireDelay);
         timeout.ifPresent(limit -> countAsStep(name));
         joins.add(name);
+        children.noteJoin(names);
         List<String> open = children.open(names);
         String awaited =
                 "its child '" + open.stream().findFirst().orElse("") + "': give its service a childHandler that ends";

@@ -219,6 +219,9 @@ public final class FakeJob implements IncomingJob {
                 try {
                     children.runOpen();
                     stepRun.run(handler);
+                    if (!isCancelled()) {
+                        children.awaitUnjoined();
+                    }
                 } catch (Exception e) {
                     if (!isCancelled()) {
                         noteFailure(e);

@@ -55,6 +55,20 @@ final class FakeFlowsTest {
     }
 
     @Test
+    void successWaitsOnlyForTheChildrenThatWereNeitherDelayedNorJoined() throws Exception {
+        JobHandler torn = child -> {
+            throw JobFailureException.permanent("torn", "the page is torn");
+        };
+
+        assertFails("torn", new FakeJob("").childHandler("read", torn), job -> job.spawn("one", READ));
+        new FakeJob("").childHandler("read", torn).run(job -> {
+            job.spawn("later", READ.delay(DAY));
+            job.spawn("unknown", JobRequest.to("mail"));
+            job.joinOutcomes(List.of(job.spawn("seen", READ)), Optional.empty());
+        });
+    }
+
+    @Test
     void errorOfAChildReachesItsParentAndARetryRepeatsOnlyThatChild() throws Exception {
         List<String> runs = new ArrayList<>();
         FakeJob fake = new FakeJob("").childHandler("read", child -> {

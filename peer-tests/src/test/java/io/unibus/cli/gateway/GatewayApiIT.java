@@ -379,7 +379,8 @@ final class GatewayApiIT {
     private static String waitSideBySide(DescribedProgram alice, String stream, Json work, String job)
             throws Exception {
         String look = stream + ",'pending':true";
-        String event = "{'kind':'begin','use':'1 a','age_ms':0,'outer':'1 b','loose':true,'counts':'61 1','error':'e'}";
+        String event = "{'kind':'begin','use':'1 a','age_ms':0,'outer':'1 b','loose':true,'role':'binds','prompt':true},"
+                + "{'kind':'fail','use':'1 a','age_ms':0,'counts':'61 1','error':'e'},{'kind':'pace','use':'','age_ms':0}";
         alice.ask("runs.past", stream);
         alice.ask("runs.note", stream + ",'events':[" + event + "]");
         alice.ask("runs.note", stream + ",'events':[],'held':false");
@@ -412,8 +413,8 @@ final class GatewayApiIT {
         alice.ask("finish", stream);
         String next = nextJob(alice, work);
         JsonMap past = alice.ask("runs.past", next);
-        assertThat(past.array("events"))
-                .containsExactly(Json.parse(event.replace('\'', '"').getBytes(StandardCharsets.UTF_8)));
+        assertThat(Json.array(past.array("events")))
+                .isEqualTo(Json.parse(("[" + event + "]").replace('\'', '"').getBytes(StandardCharsets.UTF_8)));
         List<Json> outcomes = new ArrayList<>();
         long offset = 0;
         while (offset < past.array("steps").size()) {
@@ -431,6 +432,24 @@ final class GatewayApiIT {
                 .contains(false);
         alice.ask("runs.park", next);
         alice.ask("finish", next);
+        return diverge(alice, nextJob(alice, work), work, job);
+    }
+
+    /** Restarts a job, lets it get stuck, and returns the stream of its next run. */
+    private static String diverge(DescribedProgram alice, String stream, Json work, String job) throws Exception {
+        assertThat(alice.ask("sleep", stream + ",'name':'try','pending':true,'until_ms':1")
+                        .integer("ended_ms"))
+                .contains(1L);
+        alice.error(alice.begin("sleep", stream + ",'name':'try','until_ms':1"));
+        alice.error(alice.begin("runs.park", stream + ",'at_once':true,'stuck':'both'"));
+        alice.ask("runs.note", stream + ",'events':[{'kind':'pace','use':'','age_ms':0}]");
+        alice.ask("runs.park", stream + ",'at_once':true");
+        alice.ask("finish", stream);
+        String paced = nextJob(alice, work);
+        alice.ask("runs.park", paced + ",'stuck':'another path'");
+        alice.ask("finish", paced);
+        Polling.everyMillis(10)
+                .await("the pause", () -> alice.ask("jobs.get", job).text("stuck").isPresent());
         return nextJob(alice, work);
     }
 

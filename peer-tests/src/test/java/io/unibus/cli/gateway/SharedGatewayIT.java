@@ -162,9 +162,8 @@ final class SharedGatewayIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"end, true", "fail, false", "none, true"})
-    void programWithOneSlotReplaysARunWhoseSlotWasUsedUnlessAStepHasFailed(String closing, boolean parks)
-            throws Exception {
+    @CsvSource({"end, idle", "fail, idle", "none, idle", "none, resuming"})
+    void programWithOneSlotReplaysARunWhoseSlotWasUsed(String closing, String state) throws Exception {
         first.ask("rooms.upgrade", target);
         Json single = offer(first, "work", 1);
         JobHandle job = submit();
@@ -184,7 +183,8 @@ final class SharedGatewayIT {
 
         job.signal("go", "");
 
-        assertThat(first.result(idle(first, waiting)).bool("park")).contains(parks);
+        String watch = "'stream':" + waiting + ",'waits':['signal go'],'state':'" + state + "'";
+        assertThat(first.ask("runs.watch", watch).bool("park")).contains(true);
     }
 
     @Test

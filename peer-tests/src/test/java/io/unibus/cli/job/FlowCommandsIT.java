@@ -4,6 +4,10 @@ import static io.unibus.cli.call.ServiceScene.exitCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.internal.run.RunHost;
+import io.unibus.client.internal.run.RunEvent;
+import io.unibus.client.call.ServiceHandle;
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.cli.job.move.QueueMove;
 import io.unibus.client.BusRoom;
@@ -161,6 +165,52 @@ final class FlowCommandsIT {
         assertThat(job.await(HangLimit.DURATION).text())
                 .hasLineCount(2)
                 .contains("\"text\":\"Pay\",\"comment\":\"now\"", "\"sender_name\":\"Bob\"");
+    }
+
+    @Test
+    void largeResultOfAScriptWaitsForTheChildThatItHasNotJoined() throws Exception {
+        serve("order", """
+                unibus job spawn receipt post tea
+                head -c 1000000 /dev/zero
+                """);
+        JobHandle job = jobs.submit(JobRequest.to("order").attempts(1));
+        Polling.everyMillis(50)
+                .await("the wait", () -> job.details().waitsFor().isPresent());
+
+        jobs.work("post", child -> {});
+
+        assertThat(job.await(HangLimit.DURATION).content().bytes()).hasSize(1_000_000);
+        assertThat(succeed("job show flows " + job.id())).contains("done receipt");
+    }
+
+    @Test
+    void commandsShowAStuckJobAndNoStoredError() {
+        RunEvent failure = new RunEvent(
+                RunEvent.Kind.FAIL, "1 card", 0, "", false, RunEvent.Role.UNKNOWN, false, "", "{\"card\":\"secret\"}");
+        ServiceHandle worker = jobs.work("lost", run -> {
+            RunHost host = ((RunHost.Provider) run).host();
+            host.note(List.of(failure));
+            host.save(List.of());
+            host.stick("a replay has begun 'post' without 'courier'");
+        });
+        JobHandle job = jobs.submit(JobRequest.to("lost").attempts(1));
+        Polling.everyMillis(20).await("the pause", () -> job.details().stuck().isPresent());
+        worker.close();
+        Polling.everyMillis(20).await("the last run", () -> job.details().stuck().isPresent());
+
+        assertThat(succeed("job show flows " + job.id()))
+                .contains("(stuck)", "STUCK replay-diverged: a replay has begun 'post' without 'courier'", "independent")
+                .doesNotContain("secret");
+        assertThat(succeed("job show flows --json " + job.id()))
+                .contains("\"stuck\":\"a replay")
+                .doesNotContain("secret");
+        assertThat(succeed("job list flows --service lost")).contains("(stuck)");
+        assertThat(succeed("job stats flows")).contains("Stuck jobs of lost: 1.");
+        assertThat(succeed("job stats flows --json")).contains("\"stuck\":1");
+        assertThat(succeed("job stats flows --prometheus"))
+                .contains("unibus_queue_stuck_jobs{room=\"flows\",service=\"lost\"} 1");
+        succeed("job cancel flows " + job.id());
+        assertThat(job.details().phase()).isEqualTo(JobPhase.CANCELLED);
     }
 
     @Test

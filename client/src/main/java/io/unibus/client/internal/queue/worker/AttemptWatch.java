@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 
 /** The pending waits of one attempt, and whether it has lent its slot. Guarded by the ledger's monitor. */
 final class AttemptWatch {
+    /** The time after its first wait for which a run keeps a slot that its last run has lacked. A loop of short waits would keep it for ever. */
+    private static final long KEEP_TIME = Duration.ofSeconds(10).toNanos();
+
     /** The waits that their last poll has found pending, by their names. */
     final Map<String, PendingWait> pending = new HashMap<>();
 
@@ -48,7 +51,15 @@ final class AttemptWatch {
     volatile String lastLooseOperation = "";
 
     private final AttemptSpace space;
-    private final boolean mayLend;
+    private boolean mayLend;
+    private long firstWakeAt = LeaseClock.NEVER;
+
+    /** True if its last watch has asked for a slot. */
+    private boolean wasResuming;
+
+    /** True if a branch has ended its last idling by itself. */
+    private boolean hasEndedIdling;
+
     private List<String> names = List.of();
     private Optional<CompletableFuture<RunHost.Wake>> wake = Optional.empty();
     private long due;
@@ -71,6 +82,8 @@ final class AttemptWatch {
         needsSpace = waits().anyMatch(PendingWait::needsSpace);
         isCutShort = false;
         wasLastIdle = next == RunHost.State.IDLE;
+        wasResuming = next == RunHost.State.RESUMING;
+        hasEndedIdling = wasResuming || (hasEndedIdling && !wasLastIdle);
         checked = -1;
         since = now;
         firstIdleAt = next == RunHost.State.IDLE ? Math.min(firstIdleAt, now) : firstIdleAt;
@@ -79,7 +92,7 @@ final class AttemptWatch {
         CompletableFuture<RunHost.Wake> answer = new CompletableFuture<>();
         wake = Optional.of(answer);
         if (state != next || (next == RunHost.State.BUSY && names.isEmpty())) {
-            resume(List.of());
+            resume(List.of(), now);
         }
         return answer;
     }
@@ -98,7 +111,16 @@ final class AttemptWatch {
     }
 
     boolean lendsSlot() {
-        return state != RunHost.State.BUSY && mayLend && idleTimeInSlot.isEmpty();
+        return state != RunHost.State.BUSY && !keepsSlot();
+    }
+
+    boolean keepsSlot() {
+        return !mayLend || idleTimeInSlot.isPresent();
+    }
+
+    /** Returns whether a new operation cannot go on in this run. A gateway drains a run that gets no slot in its own program. */
+    boolean lacksSlot() {
+        return state == RunHost.State.RESUMING || (wasResuming && isDraining);
     }
 
     /** Returns whether the steps that seem to work may only have handed a wait to another thread. */
@@ -146,9 +168,19 @@ final class AttemptWatch {
         return ready;
     }
 
-    void resume(List<String> ready) {
+    void resume(List<String> ready, long now) {
+        if (!ready.isEmpty()) {
+            firstWakeAt = Math.min(firstWakeAt, now);
+            mayLend |= now - firstWakeAt >= KEEP_TIME;
+        }
         enter(RunHost.State.BUSY);
         answer(new RunHost.Wake(ready, false));
+    }
+
+    /** Notes that a step is stored. After a pause, that is the step for which the run has kept its slot. */
+    void stepped(long now) {
+        since = now;
+        mayLend |= hasEndedIdling;
     }
 
     void askToPark(long now, boolean cutsShort) {

@@ -43,6 +43,7 @@ final class ChildJoins {
         List<JoinedChild> children = waits.query(job -> names.stream()
                 .map(child -> JoinedChild.find(job, child, decided).orElseThrow(() -> unknown(child)))
                 .toList());
+        decisions.joined.add(names);
         // A final time-out must hold in any order of the children, as of those that a hash map has named.
         List<String> sorted = names.stream().sorted().toList();
         BinaryOutput out =
@@ -94,7 +95,7 @@ final class ChildJoins {
         return late.map(BitSet::valueOf).orElse(open);
     }
 
-    private static int countOpen(LedgerJob parent, Set<String> names) {
+    static int countOpen(LedgerJob parent, Set<String> names) {
         return (int) names.stream()
                 .filter(name ->
                         parent.flow().child(name).filter(LedgerChild::isOpen).isPresent())

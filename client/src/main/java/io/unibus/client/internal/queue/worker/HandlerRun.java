@@ -52,6 +52,9 @@ final class HandlerRun {
     private QueueContent result = new QueueContent(MessageType.TEXT, new byte[0]);
 
     @GuardedBy("this")
+    private boolean isResultStored;
+
+    @GuardedBy("this")
     private @Nullable Thread thread;
 
     @GuardedBy("this")
@@ -122,6 +125,17 @@ final class HandlerRun {
 
     synchronized void reply(QueueContent content) {
         result = content;
+    }
+
+    /** Sets a result that a step holds too, so that its file must stay whatever becomes of this run. */
+    synchronized void replyStored(QueueContent content) {
+        result = content;
+        isResultStored = true;
+    }
+
+    /** Returns the result, unless a step holds it. */
+    synchronized Optional<QueueContent> unstoredResult() {
+        return isResultStored ? Optional.empty() : Optional.of(result);
     }
 
     synchronized QueueContent result() {

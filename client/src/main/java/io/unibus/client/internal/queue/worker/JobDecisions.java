@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Stores what a handler has seen in the notes of its steps: the events of its run, and the failures of joins on which it acts.
@@ -30,31 +31,34 @@ import java.util.function.Predicate;
  */
 final class JobDecisions {
     /** Begins the names of the empty steps before children. No use of a name is stored in this form. */
-    private static final String OWN_STEP = "decisions ↻0";
+    static final String OWN_STEP = "decisions ↻0";
 
     /** Begins the names of the empty steps for events. As deadlines, they make no outcome final. */
     private static final String EVENT_STEP = StoredQuestion.DEADLINE + "decisions ↻0";
 
     private static final int MAX_OWN_STEPS = 100;
+    private static final int DIGEST_BYTES = 16;
+
+    final JoinedNames joined = new JoinedNames();
 
     private final QueueLog log;
+    private final QueueAttempt attempt;
     private final AttemptWaits waits;
     private final IncomingJob steps;
     private final NoteCache notes;
     private final OnceWarnings warnings;
     private final JoinFailures stored = new JoinFailures();
     private final JoinFailures shown = new JoinFailures();
-    private final RunNotes events;
+    private final RunNotes events = new RunNotes();
     private volatile boolean isLoaded;
 
     /** True while no step follows the time-out of a wait for a signal. */
     private volatile boolean hasOpenTimeOut;
 
-    JobDecisions(
-            QueueLog log, AttemptWaits waits, IncomingJob steps, long token, NoteCache notes, OnceWarnings warnings) {
-        this.events = new RunNotes(token);
+    JobDecisions(QueueLog log, QueueAttempt attempt, IncomingJob steps, NoteCache notes, OnceWarnings warnings) {
         this.log = log;
-        this.waits = waits;
+        this.attempt = attempt;
+        this.waits = new AttemptWaits(log, attempt);
         this.steps = steps;
         this.notes = notes;
         this.warnings = warnings;
@@ -89,12 +93,21 @@ final class JobDecisions {
     }
 
     List<RunEvent> pastEvents() {
-        return events.pastIn(notesOf(waits.query(job -> job)));
+        List<StepNote> earlier = ownNotes().stream()
+                .filter(note -> note.run() != attempt.token)
+                .toList();
+        earlier.forEach(joined::load);
+        return events.pastIn(earlier);
     }
 
     /** Returns the number of runs since the last one that has stored events, including this one. */
     long runsWithoutEvents() {
-        return events.runsAfter(notesOf(waits.query(job -> job)));
+        return attempt.token
+                - ownNotes().stream().mapToLong(StepNote::run).max().orElse(0);
+    }
+
+    private List<StepNote> ownNotes() {
+        return notesOf(waits.query(job -> job)).stream().map(StepNote::of).toList();
     }
 
     private List<RecordNote> notesOf(LedgerJob parent) {
@@ -135,9 +148,7 @@ final class JobDecisions {
     }
 
     void note(RunEvent event) {
-        if (!events.add(event)) {
-            warnOfOrder();
-        }
+        events.add(event);
     }
 
     /** Has a step written together with new events, and the failures that it makes final. Returns whether it is known to be stored. */
@@ -153,56 +164,102 @@ final class JobDecisions {
             failures.map(JoinFailures::of).ifPresent(stored::addAll);
             hasOpenTimeOut = false;
         }
+        requireAllEvents();
         return isStored;
     }
 
     private boolean writeWithEvents(
             QueueRecord.Step step, Optional<RecordNote> failures, Predicate<Optional<RecordNote>> writer) {
-        Map<Integer, byte[]> claimed = events.claim(step.name().startsWith(EVENT_STEP));
-        boolean areStored = false;
+        int free = QueueBatch.MAX_RECORD_BYTES
+                - StepSpace.OVERHEAD
+                - step.value().bytes().length
+                - failures.map(RecordNote::size).orElse(0);
+        List<BinaryId> names = joined.mayLackAny()
+                ? waits.query(joined::lackingIn).stream()
+                        .limit(Math.max(0, free) / DIGEST_BYTES)
+                        .toList()
+                : List.of();
+        Map<Integer, byte[]> claimed = step.name().startsWith(EVENT_STEP)
+                ? events.claimForSave()
+                : claimAll(Math.min(RunNotes.MAX_NOTE_BYTES, free - names.size() * DIGEST_BYTES));
+        boolean isStored = false;
         try {
-            if (claimed.isEmpty()) {
-                return writer.test(failures);
+            isStored = writer.test(
+                    claimed.isEmpty() && names.isEmpty()
+                            ? failures
+                            : Optional.of(StepNote.encode(failures, attempt.token, claimed, names)));
+            if (isStored) {
+                joined.markStored(names);
             }
-            RecordNote note = events.noteOf(failures, claimed);
-            if (!fitsWith(step, note)) {
-                warnOfOrder();
-                return writer.test(failures);
-            }
-            areStored = writer.test(Optional.of(note));
-            return areStored;
+            return isStored;
         } finally {
-            events.settle(claimed, areStored);
+            events.settle(claimed, isStored);
         }
+    }
+
+    /** Returns the events for the note of a step. If they do not fit into that, they are saved before it. */
+    private Map<Integer, byte[]> claimAll(int space) {
+        if (events.unclaimedBytes() > Math.max(0, space)) {
+            saveEvents();
+        }
+        return events.claim(space);
     }
 
     private boolean fitsWith(QueueRecord.Step step, RecordNote note) {
         return note.size() <= StepSpace.FREE_NOTE_BYTES || fits(step.value().bytes().length + note.size());
     }
 
-    /** Stores the events so far in empty steps. A skip may take any free step, since each attempt would fail alike without it. */
+    /** Stores the events so far in empty steps, which wait for space like any other. */
     void saveEvents() {
+        requireAllEvents();
         int last = events.count();
         while (events.lacksUpTo(last)) {
-            boolean isVital =
-                    events.lacks(RunEvent.Kind.SKIP) && waits.query(LedgerJob::stepCount) < QueueLimits.MAX_STEPS;
-            if (!(isVital || hasSpareStep(EVENT_STEP)) || !fits(events.sizeOfNextNote())) {
-                warnOfOrder();
-                return;
+            try {
+                steps.storeStep(EVENT_STEP + (countOf(EVENT_STEP) + 1), QuestionDecision.TYPE, new byte[0]);
+            } catch (CallException e) {
+                throw QueuedJob.REFUSALS.contains(e.code()) ? fail(e.code(), String.valueOf(e.getMessage())) : e;
             }
-            steps.storeStep(EVENT_STEP + (countOf(EVENT_STEP) + 1), QuestionDecision.TYPE, new byte[0]);
         }
+    }
+
+    private void requireAllEvents() {
+        if (events.hasLostEvent()) {
+            throw fail(
+                    "too-many-steps",
+                    "the events of a job, which include the errors of its steps, have at most "
+                            + (RunNotes.MAX_JOB_BYTES >> 20) + " MiB: go on in a new job");
+        }
+    }
+
+    /** Fails the job whatever its handler catches, since a replay could not follow what that would do next. */
+    private CallException fail(String code, String cause) {
+        String text = "what the handler has decided cannot be stored, since " + cause;
+        attempt.leave(text, new QueueRecord.Fail(attempt.job.id(), attempt.token, code, text, true, 0));
+        return attempt.run.cancellation().orElseThrow();
     }
 
     /** Saves the events that a replay could not derive from the ledger. */
     void beforeParking() {
-        if (events.lacks(RunEvent.Kind.CANCEL) || events.lacks(RunEvent.Kind.SKIP)) {
+        if (Stream.of(RunEvent.Kind.values())
+                .filter(kind -> kind == RunEvent.Kind.CANCEL || kind == RunEvent.Kind.SKIP || kind.isMark())
+                .anyMatch(events::lacks)) {
             saveEvents();
         }
     }
 
-    private boolean hasSpareStep(String prefix) {
-        return countOf(prefix) < MAX_OWN_STEPS && waits.query(LedgerJob::stepCount) < QueueLimits.MAX_STEPS / 2;
+    /** Returns whether some further steps can be stored with their events, and without a wait. */
+    boolean hasSpaceFor(int count, int bytes) {
+        long charge = bytes + events.unclaimedBytes() + (long) count * StepSpace.OVERHEAD;
+        return !events.hasLostEvent()
+                && waits.query(job -> job.stepCount() + count <= QueueLimits.MAX_STEPS
+                        && log.live()
+                                .state()
+                                .space()
+                                .staysWithin(QueueShares.FIRST_STEP, (long) count * StepSpace.OVERHEAD, charge));
+    }
+
+    private boolean hasSpareStep() {
+        return countOf(OWN_STEP) < MAX_OWN_STEPS && waits.query(LedgerJob::stepCount) < QueueLimits.MAX_STEPS / 2;
     }
 
     private long countOf(String prefix) {
@@ -211,19 +268,13 @@ final class JobDecisions {
                 .count();
     }
 
-    private void warnOfOrder() {
-        warnings.warn(
-                "job {0} has no space to note the order of its branches, so a replay may give a race another winner: use fewer steps, or {1}",
-                JobLabel.of(steps), log.host().growthAdvice());
-    }
-
     /** Stores an empty step if there is something to make final. A child cannot show that, since a retry may drop its entry. */
     void beforeChild() {
         Optional<RecordNote> note = shown.noteBeyond(stored);
         if (note.isEmpty() && !hasOpenTimeOut) {
             return;
         }
-        if (hasSpareStep(OWN_STEP) && fits(note.map(RecordNote::size).orElse(0))) {
+        if (hasSpareStep() && fits(note.map(RecordNote::size).orElse(0))) {
             steps.storeStep(OWN_STEP + (countOf(OWN_STEP) + 1), RecordNote.TYPE, new byte[0]);
         } else {
             warnOfSpace();

@@ -71,7 +71,7 @@ final class JoinFailures {
         return Optional.ofNullable(timeOuts.get(join));
     }
 
-    private static BinaryId digestOf(String name) {
+    static BinaryId digestOf(String name) {
         return BinaryId.digestOf(new BinaryOutput().text(name).toBytes());
     }
 }

@@ -25,7 +25,7 @@ final class NoteCache {
     private static final int RECORDS_AT_ONCE = 64;
 
     /** A signed record without its content. Its job is {@link BinaryId#ZERO} unless an attempt has written it. */
-    record Noted(BinaryId job, MemberRights rights, Optional<RecordNote> note) {
+    record Noted(BinaryId job, MemberRights rights, Optional<RecordNote> note, boolean isDelayedChild) {
         int size() {
             return ENTRY_BYTES + note.map(RecordNote::size).orElse(0);
         }
@@ -74,7 +74,9 @@ final class NoteCache {
 
     private synchronized Noted keep(BinaryId id, FrameCache.SignedRecord signed) {
         BinaryId job = signed.record() instanceof QueueRecord.OfAttempt record ? record.job() : BinaryId.ZERO;
-        Noted noted = new Noted(job, signed.rights(), signed.note());
+        boolean isDelayedChild = signed.record() instanceof QueueRecord.Spawn spawn
+                && spawn.child().due() > 0;
+        Noted noted = new Noted(job, signed.rights(), signed.note(), isDelayedChild);
         bytes += known.put(id, noted) == null ? noted.size() : 0;
         for (Iterator<Noted> oldest = known.values().iterator(); bytes > MAX_BYTES; oldest.remove()) {
             bytes -= oldest.next().size();

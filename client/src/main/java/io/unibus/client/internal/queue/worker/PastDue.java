@@ -8,7 +8,7 @@ final class PastDue {
     /** It has parked, and is due at once. */
     static final long PARKED = 2;
 
-    /** It has not got its slot back for a new step, so the next run does not lend its own. */
+    /** It has not got its slot back for a new step, so the next run keeps its own for a while. */
     static final long LACKED_SLOT = 3;
 
     /** Far more than the steps of a job, one of which each replay for a shared slot takes. */

@@ -44,7 +44,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** An attempt as its handler sees it. Thread-safe. */
 final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, LargeSteps {
-    private static final Set<String> REFUSALS = Set.of("too-many-steps", QueueLimits.QUEUE_FULL);
+    static final Set<String> REFUSALS = Set.of("too-many-steps", QueueLimits.QUEUE_FULL);
 
     private final QueueLog log;
     private final WorkerStores stores;
@@ -64,7 +64,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
         this.job = attempt.job;
         this.record = record;
         this.waits = new AttemptWaits(log, attempt);
-        this.decisions = new JobDecisions(log, waits, this, attempt.token, stores.notes(), stores.warnings());
+        this.decisions = new JobDecisions(log, attempt, this, stores.notes(), stores.warnings());
         this.host = new QueueRunHost(log, attempt, this, decisions, stores);
         this.steps = new RunSteps(this, host);
         this.emitter = stores.output().emitterOf(job.id(), attempt.token, attempt.decided());
@@ -117,7 +117,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
         }
         return attempt.run
                 .run(
-                        same -> job.steps.run(again -> job.handleWith(handler)),
+                        same -> job.runWith(handler),
                         job,
                         offer.hasErrorDetails(),
                         log.host().reports()::jobFailed)
@@ -126,15 +126,28 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
                         : outcome);
     }
 
-    private void handleWith(JobHandler handler) throws Exception {
+    private void runWith(JobHandler handler) throws Exception {
         if (job.origin().isPresent()) {
             decisions.requireNotDecided();
         }
+        if (attempt.hadChildren && unjoinedChildren().resume()) {
+            return;
+        }
+        steps.run(same -> handleWith(handler));
+        if (attempt.hadChildren || host.hasSpawned()) {
+            unjoinedChildren().afterSuccess();
+        }
+    }
+
+    private UnjoinedChildren unjoinedChildren() {
+        return new UnjoinedChildren(log, attempt, this, decisions, stores.notes());
+    }
+
+    private void handleWith(JobHandler handler) throws Exception {
         if (attempt.hasPast) {
             host.past(); // fetches it now, so that no timer of the handler runs meanwhile
         }
         handler.handle(this);
-        host.warnOfForgottenChildren();
     }
 
     @Override
@@ -250,7 +263,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
         return findValue(name).map(this::partOf);
     }
 
-    private Optional<QueueContent> findValue(String name) {
+    Optional<QueueContent> findValue(String name) {
         QueueLimits.requireName("step", name);
         return waits.query(now -> now.step(name))
                 .map(step -> waits.await(waits.read(step))
@@ -316,7 +329,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
     }
 
     /** Returns the value that counts. */
-    private QueueContent store(String name, QueueContent value) {
+    QueueContent store(String name, QueueContent value) {
         QueueRecord.Step step = new QueueRecord.Step(job.id(), attempt.token, name, value);
         Optional<QueueContent> stored = findValue(name);
         while (stored.isEmpty()) {

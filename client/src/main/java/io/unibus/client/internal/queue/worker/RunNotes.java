@@ -1,31 +1,30 @@
 package io.unibus.client.internal.queue.worker;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.client.internal.codec.binary.BinaryInput;
-import io.unibus.client.internal.codec.binary.BinaryOutput;
-import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.internal.run.RunEvent;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
-import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The events of one attempt that no step has stored yet, and their form in the notes of steps. Thread-safe. */
+/** The events of one attempt that no step has stored yet, and the limit of the job's events. Thread-safe. */
 final class RunNotes {
-    private static final int MAX_NOTE_BYTES = 32 << 10;
-    private static final int MAX_JOB_BYTES = 1 << 20;
+    /** The size of the events in one note, unless a single one is larger. */
+    static final int MAX_NOTE_BYTES = 128 << 10;
+
+    /** Holds a stored error for each step of a job. As JSON, the events take at most twice as much, which is half a line of the gateway. */
+    static final int MAX_JOB_BYTES = 6 << 20;
+
+    /** What an event counts beyond its stored size, for its number in a note and the names of its fields in JSON. */
+    private static final int EVENT_OVERHEAD = 32;
 
     /** The run of an event, and its number in that run. Steps can reach the log in another order. */
     private record Place(long token, int number) {}
-
-    private final long token;
 
     @GuardedBy("this")
     private final NavigableMap<Integer, byte[]> unsaved = new TreeMap<>();
@@ -47,49 +46,40 @@ final class RunNotes {
     @GuardedBy("this")
     private long pastBytes;
 
-    RunNotes(long token) {
-        this.token = token;
-    }
+    @GuardedBy("this")
+    private boolean hasLostEvent;
 
-    /** Returns the events of earlier runs in the notes of a job's steps. */
-    synchronized List<RunEvent> pastIn(List<RecordNote> notes) {
+    /** Returns the events in the notes of earlier runs. */
+    synchronized List<RunEvent> pastIn(List<StepNote> notes) {
         Map<Place, RunEvent> events =
                 new TreeMap<>(Comparator.comparingLong(Place::token).thenComparingInt(Place::number));
-        for (RecordNote note : notes) {
-            BinaryInput in = note.read();
-            long run = runOf(in);
-            if (run != 0 && run != token) {
-                in.repeat(() -> {
-                    Place place = new Place(run, in.count());
-                    RunEvent.read(in).ifPresent(event -> events.put(place, event));
-                });
-            }
+        for (StepNote note : notes) {
+            note.events().forEach((number, event) -> events.put(new Place(note.run(), number), event));
         }
-        pastBytes = notes.stream().mapToLong(RecordNote::size).sum();
+        pastBytes = events.values().stream()
+                .mapToLong(event -> sizeOf(event.toBytes()))
+                .sum();
         return List.copyOf(events.values());
     }
 
-    /** Reads a note up to its events, and returns the token of their run; 0 if it has none. */
-    private static long runOf(BinaryInput note) {
-        JoinFailures.read(note);
-        return note.isAtEnd() ? 0 : note.number();
+    private static int sizeOf(byte[] event) {
+        return event.length + EVENT_OVERHEAD;
     }
 
-    /** Returns the number of runs after the last one with events in some notes, up to this one. */
-    long runsAfter(List<RecordNote> notes) {
-        return token - notes.stream().mapToLong(note -> runOf(note.read())).max().orElse(0);
-    }
-
-    /** Returns false if the job has too many events, so that this one is left out. */
-    synchronized boolean add(RunEvent event) {
+    /** Adds an event, unless the job has too many. */
+    synchronized void add(RunEvent event) {
         byte[] encoded = event.toBytes();
-        bytes += encoded.length;
-        if (pastBytes + bytes > MAX_JOB_BYTES && event.kind() != RunEvent.Kind.SKIP) {
-            return false;
+        bytes += sizeOf(encoded);
+        hasLostEvent |= pastBytes + bytes > MAX_JOB_BYTES;
+        if (!hasLostEvent) {
+            unsaved.put(++count, encoded);
+            lastOfKind.put(event.kind(), count);
         }
-        unsaved.put(++count, encoded);
-        lastOfKind.put(event.kind(), count);
-        return true;
+    }
+
+    /** Returns whether an event was left out, so that no replay could follow this run. */
+    synchronized boolean hasLostEvent() {
+        return hasLostEvent;
     }
 
     synchronized int count() {
@@ -105,32 +95,40 @@ final class RunNotes {
         return lacksUpTo(lastOfKind.getOrDefault(kind, 0));
     }
 
-    /** Returns at least the size of the next note of an empty step. */
-    synchronized int sizeOfNextNote() {
-        IntSummaryStatistics sizes =
-                unsaved.values().stream().mapToInt(event -> event.length).summaryStatistics();
-        return 2 * (int) Math.min(sizes.getSum(), (long) MAX_NOTE_BYTES + sizes.getMax());
+    /** Returns the size of the events that no step has claimed. */
+    synchronized long unclaimedBytes() {
+        long size = 0;
+        for (Map.Entry<Integer, byte[]> event : unsaved.entrySet()) {
+            size += claimed.contains(event.getKey()) ? 0 : sizeOf(event.getValue());
+        }
+        return size;
     }
 
-    /** Returns the events for the next note by their numbers. {@link #settle} must follow. */
-    synchronized Map<Integer, byte[]> claim(boolean alsoClaimed) {
+    /** Returns the first unclaimed events that fit into a size, by their numbers. {@link #settle} must follow. */
+    synchronized Map<Integer, byte[]> claim(int space) {
+        return claim(space, /* isSave= */ false);
+    }
+
+    /** Returns the events for an empty step like {@link #claim(int)}, but at least one, and also those that are on their way. */
+    synchronized Map<Integer, byte[]> claimForSave() {
+        return claim(MAX_NOTE_BYTES, /* isSave= */ true);
+    }
+
+    @GuardedBy("this")
+    private Map<Integer, byte[]> claim(int space, boolean isSave) {
         Map<Integer, byte[]> events = new LinkedHashMap<>();
         int size = 0;
         for (Map.Entry<Integer, byte[]> event : unsaved.entrySet()) {
-            if (size < MAX_NOTE_BYTES && (claimed.add(event.getKey()) || alsoClaimed)) {
+            if (isSave || !claimed.contains(event.getKey())) {
+                size += sizeOf(event.getValue());
+                if (size > space && !(isSave && events.isEmpty())) {
+                    break;
+                }
                 events.put(event.getKey(), event.getValue());
-                size += event.getValue().length;
             }
         }
+        claimed.addAll(events.keySet());
         return events;
-    }
-
-    /** Returns a note with events after the failures of joins. */
-    RecordNote noteOf(Optional<RecordNote> failures, Map<Integer, byte[]> events) {
-        BinaryOutput out = failures.map(RecordNote::extend)
-                .orElseGet(() -> new BinaryOutput().number(0).number(0));
-        return new RecordNote(out.number(token)
-                .list(events.entrySet(), event -> out.number(event.getKey()).raw(event.getValue())));
     }
 
     synchronized void settle(Map<Integer, byte[]> events, boolean areStored) {
