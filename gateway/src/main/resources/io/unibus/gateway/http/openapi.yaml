@@ -854,6 +854,7 @@ paths:
       - $ref: "#/components/parameters/name"
       - $ref: "#/components/parameters/duration_ms"
       - $ref: "#/components/parameters/pending"
+      - $ref: "#/components/parameters/until_ms"
       responses:
         "200":
           description: Done.
@@ -1897,7 +1898,6 @@ components:
     duration_ms:
       name: duration_ms
       in: query
-      required: true
       schema:
         type: integer
         format: int64
@@ -1908,6 +1908,13 @@ components:
       schema:
         type: boolean
       description: "Only looks, and answers `pending` in place of falling asleep."
+    until_ms:
+      name: until_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: "The end of a pending wait that stores nothing, since 1970. It replaces `duration_ms`."
     signal:
       name: signal
       in: query
@@ -2832,6 +2839,9 @@ components:
           - space
         awaited_signal:
           type: string
+        stuck:
+          type: string
+          description: Why the last replay has diverged.
     JobContent:
       type: object
       required:
@@ -3481,6 +3491,9 @@ components:
           - cancel
           - keep
           - skip
+          - retry
+          - probe
+          - pace
         use:
           type: string
         age_ms:
@@ -3489,6 +3502,13 @@ components:
         outer:
           type: string
         loose:
+          type: boolean
+        role:
+          type: string
+          enum:
+          - binds
+          - free
+        prompt:
           type: boolean
         counts:
           type: string
@@ -3526,6 +3546,12 @@ components:
           type: array
           items:
             type: string
+        at_once:
+          type: boolean
+          description: "Makes the job due at once, for another replay."
+        stuck:
+          type: string
+          description: Why the replay has diverged. The job is then tried again after a pause that grows.
     RunPast:
       type: object
       required:
@@ -3656,6 +3682,7 @@ components:
       - done_total
       - failed_total
       - cancelled_total
+      - stuck
       properties:
         service:
           type: string
@@ -3683,6 +3710,10 @@ components:
         oldest_waiting_at:
           type: string
           format: date-time
+        stuck:
+          type: integer
+          format: int64
+          description: The waiting and delayed jobs whose replays diverge.
     SharedValue:
       type: object
       required:
