@@ -136,7 +136,8 @@ class StepErrorsTest(BusTest):
                 with self.fails("failed"):
                     await job.result()
         errors = [error.message for error in (await job.info()).errors]
-        self.assertEqual(errors, ["KeyError\nThe step 'charge' has thrown this error.", "KeyError"])
+        self.assertRegex(errors[0], r"^KeyError\n  at handler .*\nThe step 'charge' has thrown this error\.$")
+        self.assertRegex(errors[1], r"^KeyError\n  at handler .*$")
         self.assertIn(f"job {job.id} (service order, attempt 1) has failed", logs.output[0])
 
     @asynchronous

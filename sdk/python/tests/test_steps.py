@@ -215,7 +215,7 @@ class FailuresTest(BusTest):
         queue = await self.alice.create_room(queue=True)
         async with queue.work("plain", handler), queue.work("open", handler, error_details=True):
             for service, text, code, pattern, attempts in [
-                ("plain", "secret", "failed", "^KeyError$", 2),
+                ("plain", "secret", "failed", "^KeyError\n  at handler .*$", 2),
                 ("open", "secret", "failed", "(?s)^KeyError: 'secret'\n.*in handler", 2),
                 ("plain", "stray", "failed", "CancelledError", 2),
                 ("plain", "own", "failed", "job-not-found", 2),

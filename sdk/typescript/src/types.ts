@@ -187,7 +187,7 @@ export interface WorkOptions extends OfferOptions {
   parkAtOnce?: boolean | undefined;
   /** The size in bytes above which a result becomes a file, which only its readers download; 896 KiB by default. */
   inlineLimit?: number | undefined;
-  /** Stores the message and the innermost frames of an error that fails a job, in place of its name. All members can read them. */
+  /** Stores the message and the innermost frames of an error that fails a job, not only its name and its place. All members can read them. */
   errorDetails?: boolean | undefined;
 }
 

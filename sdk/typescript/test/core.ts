@@ -4,6 +4,7 @@ import './calls.js';
 import './rooms.js';
 import './queues.js';
 import './step-errors.js';
+import './stored-errors.js';
 import './steps.js';
 import './flows.js';
 import './questions.js';

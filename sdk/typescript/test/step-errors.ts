@@ -99,7 +99,7 @@ test('a failure names its job to the listener, and its innermost step in the sto
   await assert.rejects(job.result());
 
   assert.deepEqual(
-    (await room.job(job.id)).errors?.map(({ message }) => message),
+    (await room.job(job.id)).errors?.map(({ message }) => message.replace(/\n {2}at .*/g, '')),
     ["the handler has failed with Error\nThe step 'charge' has thrown this error.", 'the handler has failed with TypeError'],
   );
   assert.deepEqual(contexts[1], { service: 'order', job: { id: job.id, attempt: 2 } });

@@ -100,7 +100,7 @@ test('failures of jobs show their cause', async () => {
   await using _open = await room.work('open', handler, { errorDetails: true });
   const before = reported.length;
   for (const [service, text, message, attempts] of [
-    ['plain', '', /with Error$/, 2],
+    ['plain', '', /with Error\n {2}at refuse /, 2],
     ['open', '', /^Error: 429\n +at refuse/, 2],
     ['plain', 'own', /job-not-found/, 2],
     ['plain', 'map', /JSON has no Map/, 1],

@@ -36,12 +36,6 @@ class Interruption(NamedTuple):
         return self.number not in _WATCHDOGS and (self.frame is None or _SENDERS.isdisjoint(self.frame.f_code.co_names))
 
 
-def as_failure(error: BaseException) -> RuntimeError:
-    failure = RuntimeError(f"the handler has raised {type(error).__name__}")
-    failure.__cause__ = error
-    return failure
-
-
 def interruption_of(error: BaseException) -> Interruption | None:
     """Returns the signal whose handler has raised an error."""
     entry = error.__traceback__

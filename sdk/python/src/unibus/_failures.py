@@ -3,13 +3,18 @@
 from __future__ import annotations
 
 import asyncio
+import concurrent.futures
 import contextlib
 import sys
 import traceback
 from collections.abc import Iterator
-from typing import Any
+from types import TracebackType
+from typing import Any, TypeVar
 
-from ._errors import CallError, GatewayError, UnibusError
+from ._error_places import places_of
+from ._errors import CallError, GatewayError, JobSleep, UnibusError
+
+_T = TypeVar("_T")
 
 _PART_LENGTH = 1000
 _MESSAGE_LENGTH = 2048  # other members get no more
@@ -38,16 +43,48 @@ def is_cancelling() -> bool:
     return bool(task.cancelling())
 
 
+def is_failure(error: BaseException) -> bool:
+    """Returns whether an error is an outcome of some work. Not each is an `Exception`: a library in Rust raises its panic beside them."""
+    return not isinstance(error, SystemExit | KeyboardInterrupt | GeneratorExit | asyncio.CancelledError | JobSleep)
+
+
+def is_closing(error: BaseException) -> bool:
+    """Returns whether Python closes the calling coroutine. A `GeneratorExit` that a program has raised comes from a deeper frame."""
+    return isinstance(error, GeneratorExit) and not (error.__traceback__ and error.__traceback__.tb_next)
+
+
+class _WrappedError(RuntimeError):
+    """Carries an error that would end the event loop or a task, or that a future would refuse."""
+
+
+def as_failure(error: BaseException) -> RuntimeError:
+    failure = _WrappedError(f"the handler has raised {type(error).__name__}")
+    failure.__cause__ = error
+    return failure
+
+
+def result_of(future: concurrent.futures.Future[_T]) -> _T:
+    """Waits for a future. Its own `result` returns `None` if its error is false, as one with a length of 0 is."""
+    if (error := future.exception()) is not None:
+        raise error
+    return future.result()
+
+
+def exc_info_of(error: BaseException) -> tuple[type[BaseException], BaseException, TracebackType | None]:
+    """Returns an error as a log takes it, which would leave out one that is false."""
+    return type(error), error, error.__traceback__
+
+
 def chosen_error(error: BaseException) -> CallError | None:
     """Returns the error that a handler has raised for its caller, also in a task group.
 
     The code of a call that the handler has made, such as ``busy``, would mislead its own caller.
     """
     if isinstance(error, CallError):
-        return None if error._received else error
+        return None if vars(error).get("_received", True) else error  # a subclass may have skipped the constructor
     if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
         members = [chosen_error(each) for each in error.exceptions]
-        return members[0] if all(members) else None
+        return members[0] if all(each is not None for each in members) else None
     return None
 
 
@@ -85,12 +122,12 @@ def is_wrong_argument(error: BaseException) -> bool:
     """Returns whether unibus has refused an argument, as it would in each further attempt."""
     if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
         return is_wrong_argument(error.exceptions[0])
-    return hasattr(error, _WRONG_ARGUMENT) or (type(error) is UnibusError and error.code == "invalid-params")
+    return _WRONG_ARGUMENT in vars(error) or (type(error) is UnibusError and error.code == "invalid-params")
 
 
 def is_refused_at_exit(error: BaseException) -> bool:
     """Returns whether Python has refused a thread or the work of a pool, as it does in `atexit`."""
-    return isinstance(error, RuntimeError) and "interpreter shutdown" in str(error)
+    return isinstance(error, RuntimeError) and "interpreter shutdown" in text_of(error)
 
 
 def shortened(text: str, length: int = _MESSAGE_LENGTH) -> str:
@@ -110,19 +147,29 @@ def text_of(error: BaseException) -> str:
     """Returns the class and the text of an error, or only the class if its ``__str__`` fails."""
     try:
         return f"{type(error).__name__}: {error}"
-    except Exception:
+    except BaseException:
         return type(error).__name__
 
 
-def describe(error: BaseException, details: bool) -> str:
-    """The text of a foreign exception may hold secrets, so without `details` others learn only its class."""
-    if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
-        return describe(error.exceptions[0], details)
-    if details:
-        message = "".join(traceback.format_exception_only(error)).strip()[:_PART_LENGTH]
-        stack = "".join(traceback.format_tb(error.__traceback__, -5)).rstrip()
-        end = stack if len(stack) <= _PART_LENGTH else stack[-_PART_LENGTH:].partition("\n")[2]
-        return f"{message}\n{end}"
+def describe(error: BaseException, *, details: bool, places: bool) -> str:
+    """Words an error that the handler has not chosen. Its text may hold secrets, so without `details` others learn only its class."""
+    error = members_of(error)[0]
+    if isinstance(error, _WrappedError) and error.__cause__ is not None:
+        error = error.__cause__
+    try:
+        return _details_of(error) if details else "\n  at ".join([_summary_of(error), *(places_of(error) if places else ())])
+    except BaseException:  # of the error's own code
+        return type(error).__name__
+
+
+def _details_of(error: BaseException) -> str:
+    message = "".join(traceback.format_exception_only(error)).strip()[:_PART_LENGTH]
+    stack = "".join(traceback.format_tb(error.__traceback__, -5)).rstrip()
+    end = stack if len(stack) <= _PART_LENGTH else stack[-_PART_LENGTH:].partition("\n")[2]
+    return f"{message}\n{end}"
+
+
+def _summary_of(error: BaseException) -> str:
     if isinstance(error, CallError) and error._received:
         return f"the handler has failed with a call that ended as {error.code}"
     if isinstance(error, UnibusError):

@@ -5,8 +5,9 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import contextvars
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Generator
 
+from ._contexts import context_manager
 from ._exchange import Exchange
 from ._gateway import Gateway
 from ._step_failures import StepFailures
@@ -48,8 +49,8 @@ class HandlerSlot:
     def is_working(self) -> bool:
         return bool(self._works) and not self.is_given_up and any(counts() for counts in self._works.copy().values())
 
-    @contextlib.contextmanager
-    def working(self, counts: Callable[[], bool]) -> Iterator[None]:
+    @context_manager
+    def working(self, counts: Callable[[], bool]) -> Generator[None, None, None]:
         """Surrounds the work of a step, on any thread."""
         self._works[key := object()] = counts
         try:

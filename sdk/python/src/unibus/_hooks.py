@@ -7,11 +7,12 @@ import contextlib
 import contextvars
 import logging
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Generator
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
+from ._contexts import context_manager
 from ._data import JobPayload
 
 _log = logging.getLogger("unibus")
@@ -46,8 +47,8 @@ Scope = AbstractContextManager[None]
 NO_SCOPE: Scope = contextlib.nullcontext()
 
 
-@contextlib.contextmanager
-def scope_of(hook: Hook, operation: Operation) -> Iterator[None]:
+@context_manager
+def scope_of(hook: Hook, operation: Operation) -> Generator[None, None, None]:
     manager = hook(operation)
     manager.__enter__()
     try:

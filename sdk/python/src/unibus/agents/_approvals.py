@@ -14,6 +14,7 @@ from typing import Any, NoReturn, ParamSpec
 
 from .._data import JobAnswer
 from .._exchange import running_loop
+from .._failures import result_of
 from ._tool_tries import ToolTry, current_try, running_try
 
 _P = ParamSpec("_P")
@@ -85,7 +86,7 @@ def _acting_at_call(ask: Callable[_P, _Asking]) -> Callable[_P, _Asking]:
                 raise RuntimeError("approve() cannot find its tool from this thread: start the thread with asyncio.to_thread")
             return asking
         if running_loop() is None:
-            return _Given(**dataclasses.asdict(call.threads.submit(asking).result()))
+            return _Given(**dataclasses.asdict(result_of(call.threads.submit(asking))))
         return _Watched(asking, call)
 
     # With this mark, `mock.patch` makes an `AsyncMock`.

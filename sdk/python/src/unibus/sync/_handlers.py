@@ -16,7 +16,7 @@ from .._chunks import Chunks
 from .._data import ChildJob, Content, Instance, JobAnswer, JobPayload, JobResult, JobSignal, Payload
 from .._errors import CallError, UnibusError
 from .._exchange import Home
-from .._exits import as_failure
+from .._failures import as_failure, exc_info_of, result_of
 from .._handler_slot import current_slot
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
 from .._operations import RunOperation
@@ -254,11 +254,11 @@ class _ThreadHandler(ScopedHandler):
             await _keep_slot(ended, incoming)
             if outcome.done() and isinstance(error := outcome.exception(), Exception) and not isinstance(error, UnibusError):
                 label = slot.label if (slot := current_slot.get()) else repr(given.service)
-                _log.error("the handler of %s has failed after its cancellation", label, exc_info=error)
+                _log.error("the handler of %s has failed after its cancellation", label, exc_info=exc_info_of(error))
             raise
         finally:
             ended.cancel()
-        return outcome.result()
+        return result_of(outcome)
 
     def _run_thread(
         self, given: IncomingCall | IncomingJob, scope: Scope, input: object, outcome: concurrent.futures.Future[JobPayload | None]

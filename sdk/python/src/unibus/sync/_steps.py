@@ -15,6 +15,7 @@ from typing import Any, TypeVar
 
 from .._data import Content
 from .._errors import PermanentError
+from .._failures import result_of
 from .._operations import Ended, OperationKind, RunOperation, stored_name
 from .._refusals import PAUSE_SECONDS
 from .._step_values import StepBody, StepOptions, call_work
@@ -135,7 +136,7 @@ class BlockingSteps(_HandlerBound[StepRun]):
         with self._cancellation.interrupting(ended), contextlib.suppress(queue.Empty):
             ended.get(timeout=min(seconds, threading.TIMEOUT_MAX))
         if outcome.done():
-            return Ended(outcome.result())
+            return Ended(result_of(outcome))
         self._run(lambda: self._twin.seal(step))
         return None
 

@@ -13,6 +13,7 @@ from langchain.agents.middleware.types import PrivateStateAttr
 from langchain_core.messages import BaseMessage, HumanMessage, messages_from_dict
 from langgraph.graph.state import CompiledStateGraph
 
+from ..._failures import result_of
 from .._handler import STRUCTURED_STEP, FrameworkReply
 from .._run import unsupported
 from .._scopes import CallScope, running_scope
@@ -132,7 +133,7 @@ def _wait_for(hook: Callable[..., Any], *arguments: object) -> object:
     call = running_try.get(None)
     if call is None or call.threads.is_on_loop:
         raise unsupported("invoke() outside the thread of a tool", "await ainvoke(), or run the graph as agent(replies(graph))")
-    return call.threads.submit(hook(*arguments)).result()
+    return result_of(call.threads.submit(hook(*arguments)))
 
 
 async def _say_ending(scope: CallScope, last: BaseMessage, structured: object) -> None:

@@ -151,8 +151,9 @@ final class StepErrorsTest {
         assertFails("failed", job);
         assertThat(job.details().errors())
                 .map(JobDetails.AttemptError::text)
+                .map(text -> text.replaceAll("\n  at .*", ""))
                 .containsExactly(
-                        "the handler has failed with java.lang.IllegalStateException\nThe step 'charge' has thrown this error.",
+                        "the handler has failed with java.lang.IllegalStateException\nCaused by: java.io.IOException\nThe step 'charge' has thrown this error.",
                         "the handler has failed with java.lang.IllegalStateException");
         scene.world.bob.faults.clear();
     }

@@ -36,6 +36,7 @@ final class PythonSdkIT {
             "test_steps",
             "test_step_errors",
             "test_stops",
+            "test_stored_errors",
             "test_sync",
             "test_testing");
 

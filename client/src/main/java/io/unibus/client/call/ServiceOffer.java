@@ -154,7 +154,7 @@ public final class ServiceOffer {
 
     /**
      * Stores the message and the innermost frames of an exception that fails a job. All members can read them, so by default only its
-     * class is stored. It is not for calls.
+     * class and the places of a few frames are stored. It is not for calls.
      */
     public ServiceOffer errorDetails(boolean stores) {
         return with(next -> next.hasErrorDetails = stores);

@@ -15,8 +15,11 @@ import { showStory } from './story-view.js';
 /** @import { Room } from './room.js' */
 /** @import { Content, FailedAttempt, Job } from './types.js' */
 
-/** All that a worker stores of a foreign exception, unless it is told otherwise. */
-const CLASS_ONLY = /^(the handler has failed with )?[\w.$]+$/;
+/** The first line that a worker stores of a foreign exception, unless it is told otherwise. */
+const CLASS_ONLY = /^(the handler has failed with )?[\w.$]+(\n|$)/;
+
+/** @param {FailedAttempt | undefined} error */
+export const withoutFrames = (error) => error?.message.replace(/\n {2}at .*/g, '') ?? '';
 
 /** @param {{ id: string }} job */
 export const shortId = (job) => job.id.slice(0, 8);
@@ -152,7 +155,7 @@ function detailsHint(errors) {
   const last = errors.at(-1);
   if (last?.code !== 'failed' || !CLASS_ONLY.test(last.message)) return undefined;
   const options = [el('code', '', 'error_details=True'), ' (', el('code', '', 'errorDetails'), ' in TypeScript and Java).'];
-  return el('p', 'hint', 'The worker’s log has the message and the stack. To show them to all members here, give the worker ', ...options);
+  return el('p', 'hint', 'The worker’s log has the message. To show it to all members here, give the worker ', ...options);
 }
 
 /** @param {FailedAttempt} error */

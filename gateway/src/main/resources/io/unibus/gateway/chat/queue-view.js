@@ -3,7 +3,7 @@
 import { showBulkActions } from './bulk-actions.js';
 import { button, byId, counted, el, fill, moment, place, routeLink } from './dom.js';
 import { foldedChildren, waitWords } from './flow-view.js';
-import { jobActions, phasePill, shortId } from './job-view.js';
+import { jobActions, phasePill, shortId, withoutFrames } from './job-view.js';
 import { DEPTHS, PAGE_JOBS } from './queue.js';
 import { chart } from './queue-chart.js';
 import { showHealth } from './queue-health.js';
@@ -119,7 +119,7 @@ function jobCells(room, job, me) {
     el('bdi', '', job.key ?? shortId(job)),
   );
   const last = job.errors?.at(-1);
-  const failure = job.phase === 'failed' || job.phase === 'delayed' ? (last ? `${last.code}: ${last.message}` : job.error) : undefined;
+  const failure = job.phase === 'failed' || job.phase === 'delayed' ? (last ? `${last.code}: ${withoutFrames(last)}` : job.error) : undefined;
   const error = job.stuck ? `stuck: ${job.stuck}` : failure;
   const note = error ? el('bdi', 'note problem', error) : job.phase === 'running' && el('bdi', 'note hint', job.progress);
   const wait = job.waits_for && el('span', 'note hint caution', ...waitWords(job));

@@ -5,6 +5,7 @@ import { contentView } from './content-view.js';
 import { button, el, fill, moment, place, routeLink } from './dom.js';
 import { exactLabel, revealed } from './exact-text.js';
 import { waitWords } from './flow-view.js';
+import { withoutFrames } from './job-view.js';
 import { wordingOf } from './question-text.js';
 import { TextView } from './text-view.js';
 
@@ -182,7 +183,7 @@ function progressOf({ id, job, obstacle, asks }, { active, turns }) {
   if (job?.waits_for) return ['hint', ...waitWords(job)];
   if (job?.phase === 'delayed' && job.due_at) {
     const error = job.errors?.at(-1);
-    return ['hint caution', 'Goes on at ', moment(job.due_at), error && `. Attempt ${error.attempt} failed: ${error.message}`];
+    return ['hint caution', 'Goes on at ', moment(job.due_at), error && `. Attempt ${error.attempt} failed: ${withoutFrames(error)}`];
   }
   if (job?.phase === 'running' && job.progress) return ['hint caution', `Answering… ${revealed(job.progress)}`];
   const reason = job?.phase === 'waiting' && obstacle.isAnswered && obstacle.value?.obstacle;
@@ -195,7 +196,7 @@ function progressOf({ id, job, obstacle, asks }, { active, turns }) {
  */
 function endingOf({ job, record, liveText }) {
   if (job?.phase === 'failed')
-    return ['problem', `Failed${job.error === 'failed' ? '' : ` as ${job.error}`}. ${job.errors?.at(-1)?.message ?? ''}`];
+    return ['problem', `Failed${job.error === 'failed' ? '' : ` as ${job.error}`}. ${withoutFrames(job.errors?.at(-1))}`];
   if (job?.phase === 'cancelled') return ['hint caution', 'Stopped.', liveText && ' The unfinished text is not kept.'];
   if (record?.state === 'interrupted') return ['hint caution', 'This turn was stopped, or has failed.'];
   return record ? [''] : ['hint', 'Not part of a stored conversation'];

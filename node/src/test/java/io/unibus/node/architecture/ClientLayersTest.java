@@ -45,6 +45,7 @@ final class ClientLayersTest {
             "receive",
             "presence",
             "call",
+            "run.error",
             "run",
             "queue.log",
             "queue.question",

@@ -81,9 +81,19 @@ final class HandlerRun {
             }
         }
         if (!isChosen(thrown)) {
-            onFailed.accept(JobLabel.of(job).toString(), thrown);
+            report(JobLabel.of(job).toString(), thrown, onFailed);
         }
         return Optional.of(failureOf(thrown, withDetails));
+    }
+
+    private static void report(String job, Throwable thrown, BiConsumer<String, Throwable> onFailed) {
+        try {
+            onFailed.accept(job, thrown);
+        } catch (RuntimeException | Error e) { // a log prints it, which runs the exception's own code
+            ClientLog.warn(
+                    "job {0} has failed with a {1} that cannot be printed",
+                    job, thrown.getClass().getName());
+        }
     }
 
     private static boolean isChosen(Throwable thrown) {
@@ -96,8 +106,11 @@ final class HandlerRun {
             return new Threw(chosen.code(), shortened(chosen.getMessage()), thrown);
         }
         CallException error = HandlerErrors.errorFor(thrown);
+        if (HandlerErrors.isChosen(thrown)) {
+            return new Threw(error.code(), shortened(error.getMessage()), thrown);
+        }
         String text =
-                withDetails && !HandlerErrors.isChosen(thrown) ? HandlerErrors.detailsOf(thrown) : error.getMessage();
+                withDetails ? HandlerErrors.detailsOf(thrown) : error.getMessage() + HandlerErrors.stackOf(thrown);
         return new Threw(error.code(), shortened(text), thrown);
     }
 
