@@ -41,7 +41,9 @@ _SECRET = re.compile(
 )
 _CONTEXT = re.compile(r"request|config|options|settings|session|client|conn|pool|^_*(req|env|environ|obj)$", re.IGNORECASE)
 _HEADERS = re.compile(r"headers$|^hdrs$", re.IGNORECASE)
-_IN_URL = re.compile(r"(?<=://)[^/\s@]+(?=@)|([?&][\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=)[^&\s'\"]+", re.I)
+_IN_URL = re.compile(
+    r"(?<=://)[^/\s@'\"]+(?=@)|([?&][\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=)[^&\s'\"]+", re.IGNORECASE
+)
 _PROPERTIES = (  # of responses and of a database's diagnostics; others may block or change something
     *("method", "url", "ok", "status", "status_code", "reason_phrase", "is_client_error", "is_server_error"),
     *("sqlstate", "constraint_name", "table_name", "column_name", "message_primary", "message_detail"),

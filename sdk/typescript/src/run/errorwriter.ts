@@ -10,7 +10,7 @@ export const KEPT_HEADER = /retry-after|rate-?limit|request-?id|^content-type$/i
 
 const SECRET = /auth(?!or(?!i[sz]))|token|secret|passw|pwd|credential|cookie|signature|dsn|(api|access|private).?key|request.?(body|data)|header/i;
 const CONTEXT = /request|config|options|settings|session|client|conn|pool|agent|socket|^_*(req|env)$/i;
-const IN_URL = /(?<=:\/\/)[^/\s@]+(?=@)|([?&][\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=)[^&\s'"]+/gi;
+const IN_URL = /(?<=:\/\/)[^/\s@'"]+(?=@)|([?&][\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=)[^&\s'"]+/gi;
 /** What even a shallow object keeps, and the only getters of an object that are called. Others may change something. */
 const WELL_KNOWN = ['name', 'message', 'code', 'type', 'method', 'url', 'ok', 'status', 'statusCode', 'statusText', 'headers'];
 const OWN_CLASSES: unknown[] = [CallError.prototype, PermanentError.prototype, RetryAfterError.prototype];
@@ -89,6 +89,7 @@ export class ErrorWriter {
       if (name === undefined || name === 'stack' || name === '__proto__') continue;
       if (data.code !== undefined && (OWN_FIELDS.includes(name) || (isExact && name === 'name'))) continue;
       const value = read(error, key);
+      if (typeof value === 'function' && (typeof key === 'symbol' || name === 'toString' || name === 'toJSON')) continue; // a log calls those
       if (this.#isBare && name !== 'name' && !(typeof key === 'symbol' && value === true)) continue;
       const group = typeof key === 'symbol' ? 'symbols' : isEnumerable ? 'fields' : 'hidden';
       data[group] = { ...data[group], [name]: this.#field(value, name, length, depth, level) };

@@ -29,7 +29,7 @@ final class ErrorWriter {
     private static final Pattern CONTEXT =
             Pattern.compile("request|config|options|settings|session|properties|^env", Pattern.CASE_INSENSITIVE);
     private static final Pattern IN_URL = Pattern.compile(
-            "(?<=://)[^/\\s@]+(?=@)|([?&][\\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=)[^&\\s'\"]+",
+            "(?<=://)[^/\\s@'\"]+(?=@)|([?&][\\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=)[^&\\s'\"]+",
             Pattern.CASE_INSENSITIVE);
     private static final int MESSAGE_LENGTH = 500;
 

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 final class StoredErrorsTest {
@@ -43,7 +44,7 @@ final class StoredErrorsTest {
         final Map<String, List<BigDecimal>> limits = Map.of("daily", List.of(new BigDecimal("1.50")));
         final Map<String, String> headers = Map.of("X-Key", "SECRET");
         final String apiKey = String.valueOf("SECRET");
-        final Object client = new StringBuilder("SECRET");
+        final Object client = new AtomicReference<>("SECRET");
 
         ResponseException(int status) {
             super("refused");
