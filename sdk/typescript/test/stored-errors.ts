@@ -123,7 +123,10 @@ test('a response keeps what handlers decide by, and no credentials', async () =>
   const error = Object.assign(new Error('busy'), { config, response, fetched, apiKey: 'SECRET', request: { _header: 'SECRET' } });
   const restored = again(again(error));
 
-  assert.deepEqual([restored.response.status, restored.response.data, restored.response.headers['retry-after']], [429, response.data, '30']);
+  assert.deepEqual(
+    [restored.response.status, restored.response.data, restored.response.headers['retry-after']],
+    [429, response.data, '30'],
+  );
   assert.deepEqual([restored.fetched.ok, restored.fetched.headers.get('Retry-After')], [false, '30']);
   assert.equal(restored.config.url, 'https://***@bank/pay?api_key=***&n=1');
   assert.doesNotThrow(() => inspect(restored, { depth: 9 }) + JSON.stringify(restored) + restored.request.message);
@@ -163,8 +166,9 @@ test('whatever a handler throws is a failed attempt that says what and where, wi
   const cases: [unknown, RegExp][] = [
     [new Declined('SECRET\n    at SECRET (a.js:1:1)'), /with Declined\n {2}at .*test\/stored-errors.js:\d+:\d+\)/],
     [undefined, /with undefined/],
-    [proxy, /with object/],
-    [Object.defineProperties(new TypeError(), { stack: { get: refuse }, cause: { get: refuse } }), /with TypeError/],
+    [Object.create(null), /with object/],
+    [proxy, /failed with/],
+    [Object.defineProperties(new TypeError(), { stack: { get: refuse }, message: { get: refuse } }), /with TypeError/],
   ];
   await using bus = await open({ onError: () => {} });
   const room = await bus.createRoom('errors.thrown', { queue: true, history: SMALL });
@@ -177,7 +181,7 @@ test('whatever a handler throws is a failed attempt that says what and where, wi
   for (const service of ['plain', 'stepping']) {
     for (const [index, [, message]] of cases.entries()) {
       const job = await room.submit(service, String(index), { attempts: 1 });
-      await assert.rejects(job.result(), { code: 'failed', ...((service === 'plain' || index < 2) && { message }) });
+      await assert.rejects(job.result(), { code: 'failed', ...((service === 'plain' || index < 3) && { message }) });
       assert.doesNotMatch(JSON.stringify((await job.info()).errors), /SECRET/);
     }
   }

@@ -70,6 +70,7 @@ def _moved(names: list[str]) -> list[type[BaseException]]:
     """Finds a class that has changed only its module, as one of ``__main__`` does when another program imports it."""
     paths = _paths(names)
     found = [kind for kind in _loaded() if kind.__qualname__ == paths[0] and _paths(names_of(kind)) == paths]
+    found = [kind for kind in found if kind.__module__.partition(".")[0] not in sys.stdlib_module_names]
     return found[-_MOST_TWINS:] if len({kind.__module__ for kind in found}) == 1 else []
 
 

@@ -29,7 +29,7 @@ class Remnant:
         kind = listed_class(self._stored.get("object", "")) if self._stored.get("whole") else None
         if kind and not name.startswith("_") and not any(name in vars(base) or "__getattr__" in vars(base) for base in kind.__mro__):
             raise AttributeError(name)  # the object had none either
-        self._refuse(f"{self._path}.{name}")
+        return self._refuse(f"{self._path}.{name}")
 
     @property  # type: ignore[misc]
     def __class__(self) -> Any:

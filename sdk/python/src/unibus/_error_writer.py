@@ -155,18 +155,19 @@ class ErrorWriter:
     def _whole_object(self, value: Any, name: str, depth: int, level: int) -> object:
         if callable(value):
             return {}
-        own = value._asdict() if isinstance(value, tuple) else _native_fields(value) | getattr(value, "__dict__", {})
+        own = value._asdict() if hasattr(type(value), "_asdict") else _native_fields(value) | getattr(value, "__dict__", {})
         public = {key: each for key, each in own.items() if not key.startswith("_")}
         is_whole = depth > 0 and len(public) <= self._limits.items and name != "url"
-        fields = (public if is_whole else {}) | ({} if name == "url" else _properties_of(value))
+        fields: dict[str, Any] = (public if is_whole else {}) | ({} if name == "url" else _properties_of(value))
         if not depth:
             fields = {key: each for key, each in fields.items() if isinstance(each, int | str)}
-        if has_body := isinstance(own.get("_content"), bytes):  # a response of requests or httpx that has been read
-            fields["text"] = own["_content"][: 4 * MOST_BYTES].decode(own.get("encoding") or "utf-8", "replace")
+        body = own.get("_content")  # of a response of requests or httpx that has been read
+        if isinstance(body, bytes):
+            fields["text"] = body[: 4 * MOST_BYTES].decode(str(own.get("encoding") or "utf-8"), "replace")
         data = self._object(value, fields, max(depth, 1), level)
         if is_whole:
             data["whole"] = True
-        if has_body and data["fields"]["text"] != fields["text"]:
+        if isinstance(body, bytes) and data["fields"]["text"] != fields["text"]:
             data["cut"] = True
         text = str(value)
         if name == "url" or (len(text) <= _OBJECT_TEXT_LENGTH and not re.search(r"[={]| at 0x", text)):  # which would list its fields

@@ -138,7 +138,10 @@ function loadedPrototypes(): object[] {
       };
       const prototypeObjectId = ask('Runtime.evaluate', { expression: 'Error.prototype' });
       const objectId = ask('Runtime.queryObjects', { prototypeObjectId });
-      ask('Runtime.callFunctionOn', { objectId, functionDeclaration: "function () { globalThis[Symbol.for('unibus.prototypes')] = this }" });
+      ask('Runtime.callFunctionOn', {
+        objectId,
+        functionDeclaration: "function () { globalThis[Symbol.for('unibus.prototypes')] = this }",
+      });
     } finally {
       session.disconnect();
     }

@@ -8,7 +8,8 @@ import { chainOf, isField, type StoredClass, storeClass } from './errorclasses.j
 export const MAX_BYTES = 4096;
 export const KEPT_HEADER = /retry-after|rate-?limit|request-?id|^content-type$/i;
 
-const SECRET = /auth(?!or(?!i[sz]))|token|secret|passw|pwd|credential|cookie|signature|dsn|(api|access|private).?key|request.?(body|data)|header/i;
+const SECRET =
+  /auth(?!or(?!i[sz]))|token|secret|passw|pwd|credential|cookie|signature|dsn|(api|access|private).?key|request.?(body|data)|header/i;
 const CONTEXT = /request|config|options|settings|session|client|conn|pool|agent|socket|^_*(req|env)$/i;
 const IN_URL = /(?<=:\/\/)[^/\s@'"]+(?=@)|([?&][\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=)[^&\s'"]+/gi;
 /** What even a shallow object keeps, and the only getters of an object that are called. Others may change something. */
@@ -100,7 +101,9 @@ export class ErrorWriter {
   #field(value: unknown, name: string, length: number, depth: number, level: number): StoredValue {
     if (name === 'message' && typeof value === 'string') return safeText(value, length);
     const isGroup = name === 'errors' && Array.isArray(value) && value.every(isError);
-    return isGroup ? value.slice(0, this.#limits.items).map((each) => this.#value(each, '', 0, level)) : this.#value(value, name, depth, level);
+    return isGroup
+      ? value.slice(0, this.#limits.items).map((each) => this.#value(each, '', 0, level))
+      : this.#value(value, name, depth, level);
   }
 
   #value(value: unknown, name: string, depth: number, level: number): StoredValue {

@@ -36,8 +36,8 @@ final class FailedAttemptsTest {
         assertThat(errorOf(job -> {
                     throw new CompletionException(new IOException("SECRET"));
                 }))
-                .containsPattern("^the handler has failed with \\S+CompletionException\nCaused by: java.io.IOException"
-                        + PLACE)
+                .containsPattern(
+                        "^the handler has failed with \\S+CompletionException\nCaused by: java.io.IOException" + PLACE)
                 .doesNotContain("SECRET");
     }
 

@@ -119,7 +119,8 @@ function jobCells(room, job, me) {
     el('bdi', '', job.key ?? shortId(job)),
   );
   const last = job.errors?.at(-1);
-  const failure = job.phase === 'failed' || job.phase === 'delayed' ? (last ? `${last.code}: ${withoutFrames(last)}` : job.error) : undefined;
+  const failure =
+    job.phase === 'failed' || job.phase === 'delayed' ? (last ? `${last.code}: ${withoutFrames(last)}` : job.error) : undefined;
   const error = job.stuck ? `stuck: ${job.stuck}` : failure;
   const note = error ? el('bdi', 'note problem', error) : job.phase === 'running' && el('bdi', 'note hint', job.progress);
   const wait = job.waits_for && el('span', 'note hint caution', ...waitWords(job));

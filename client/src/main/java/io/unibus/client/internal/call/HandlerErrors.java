@@ -65,8 +65,9 @@ public final class HandlerErrors {
 
     private static String linesOf(List<StackTraceElement> places) {
         return places.stream()
-                .map(frame -> frame.getClassName().substring(frame.getClassName().lastIndexOf('.') + 1) + "."
-                        + frame.getMethodName() + " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")")
+                .map(frame -> frame.getClassName()
+                                .substring(frame.getClassName().lastIndexOf('.') + 1) + "." + frame.getMethodName()
+                        + " (" + frame.getFileName() + ":" + frame.getLineNumber() + ")")
                 .map(place -> "\n  at " + place.substring(Math.max(0, place.length() - PLACE_LENGTH)))
                 .collect(Collectors.joining());
     }

@@ -45,11 +45,13 @@ public final class StoredErrors {
         }
         ErrorReader reader = new ErrorReader(new ErrorClasses(Optional.of(loader)));
         try {
-            Throwable error = reader.read(JsonObject.parse(text.getBytes(UTF_8)));
+            Throwable error = reader.read(JsonObject.parseAnswer(text.getBytes(UTF_8))); // allows deeper nesting
             return new Restored(error, reader.missingFields());
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             throw new UnrestorableException(
-                    "its data is malformed, or does not fit its class (" + e.getClass().getName() + ")", e);
+                    "its data is malformed, or does not fit its class ("
+                            + e.getClass().getName() + ")",
+                    e);
         }
     }
 }

@@ -87,7 +87,9 @@ final class StoredErrorsTest {
 
         Restored restored = again(error);
 
-        assertThat(restored.error()).isExactlyInstanceOf(ResponseException.class).hasMessage("bank: refused (429)");
+        assertThat(restored.error())
+                .isExactlyInstanceOf(ResponseException.class)
+                .hasMessage("bank: refused (429)");
         ResponseException same = (ResponseException) restored.error();
         assertThat(List.of(same.status, same.day, same.limits)).isEqualTo(List.of(429, error.day, error.limits));
         assertThat(same.body).isEqualTo(error.body);
@@ -126,7 +128,8 @@ final class StoredErrorsTest {
         SQLException cause = new SQLIntegrityConstraintViolationException("duplicate", "23505", 7);
         cause.addSuppressed(new IOException("https://me:SECRET@db/?password=SECRET&n=1"));
 
-        Throwable restored = again(new CompletionException(cause.getClass().getName(), cause)).error();
+        Throwable restored = again(new CompletionException(cause.getClass().getName(), cause))
+                .error();
 
         assertThat(restored.getCause()).isInstanceOfSatisfying(SQLIntegrityConstraintViolationException.class, sql -> {
             assertThat(sql.getSQLState() + " " + sql.getErrorCode()).isEqualTo("23505 7");
@@ -151,7 +154,8 @@ final class StoredErrorsTest {
                 ",\"delay_ms\":1500", JobFailureException.retryAfter(Duration.ofMillis(1_500), "declined", "no"));
         for (Map.Entry<String, RuntimeException> form : forms.entrySet()) {
             String start = "{\"code\":\"declined\",\"message\":\"no\"" + form.getKey();
-            Throwable ofPython = StoredErrors.thaw(start + ",\"python\":[\"shop:Other\"],\"at\":[\"a (b.py:1)\"]}", LOADER)
+            Throwable ofPython = StoredErrors.thaw(
+                            start + ",\"python\":[\"shop:Other\"],\"at\":[\"a (b.py:1)\"]}", LOADER)
                     .error();
 
             assertThat(StoredErrors.freeze(form.getValue())).startsWith(start);
@@ -181,7 +185,8 @@ final class StoredErrorsTest {
         String name = DriverException.class.getName();
         final class PluginLoader extends ClassLoader {
             Class<?> define() throws IOException {
-                try (InputStream in = Objects.requireNonNull(LOADER.getResourceAsStream(name.replace('.', '/') + ".class"))) {
+                try (InputStream in =
+                        Objects.requireNonNull(LOADER.getResourceAsStream(name.replace('.', '/') + ".class"))) {
                     byte[] bytes = in.readAllBytes();
                     return defineClass(name, bytes, 0, bytes.length);
                 }
