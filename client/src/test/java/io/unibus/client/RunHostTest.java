@@ -205,21 +205,23 @@ final class RunHostTest {
 
     @Test
     void saveWaitsForSpaceInAFullQueue() {
-        List<JobHandle> ballast = new ArrayList<>();
-        for (int i = 0; i < 48; i++) {
-            ballast.add(scene.submit(JobRequest.to("ballast")));
-        }
-        scene.jobs(world.carol).work("ballast", job -> {
-            job.storeStep("load", MessageType.BYTES, new byte[400 << 10]);
-            job.sleep("nap", LONG.plus(LONG));
-        });
         JobHandle job = replayAfter((run, host) -> {
             world.bob.process().await(() -> false, Duration.ofMinutes(1));
+            IntStream.range(0, 7).forEach(i -> run.storeStep("part " + i, MessageType.BYTES, new byte[800 << 10]));
             host.note(failures(1_000));
             host.save(List.of());
         });
+        List<JobHandle> ballast = new ArrayList<>();
+        for (int i = 0; i < 62; i++) {
+            ballast.add(scene.submit(JobRequest.to("ballast")));
+        }
+        scene.jobs(world.carol).work("ballast", run -> {
+            run.storeStep("load", MessageType.BYTES, new byte[400 << 10]);
+            run.sleep("nap", LONG.plus(LONG));
+        });
         world.time.pass(Duration.ofMinutes(2));
         assertThat(job.details().progress().orElseThrow()).startsWith("waits for space");
+        assertThat(job.details().steps()).contains("part 6");
 
         ballast.forEach(JobHandle::cancel);
 

@@ -66,7 +66,9 @@ final class UnjoinedChildrenTest {
     }
 
     private static List<JobPhase> childrenOf(JobHandle job) {
-        return job.details().children().stream().map(JobDetails.ChildInfo::phase).toList();
+        return job.details().children().stream()
+                .map(JobDetails.ChildInfo::phase)
+                .toList();
     }
 
     @Test
@@ -164,8 +166,7 @@ final class UnjoinedChildrenTest {
             run.spawn("mail", MAIL);
             switch (way) {
                 case "time-out" -> run.joinOutcomes(card, Optional.of(MOMENT));
-                case "time-out in a step" ->
-                    run.step("wait", () -> "" + run.joinOutcomes(card, Optional.of(MOMENT)));
+                case "time-out in a step" -> run.step("wait", () -> "" + run.joinOutcomes(card, Optional.of(MOMENT)));
                 case "race" ->
                     run.first("either", List.of(() -> run.join(card).get(0).text(), () -> {
                         run.sleep("patience", MOMENT);

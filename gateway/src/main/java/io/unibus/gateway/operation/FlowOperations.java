@@ -43,7 +43,8 @@ final class FlowOperations {
     }
 
     private static void pause(OpenRequest request, JsonMap params, JobStream stream, String name, long until) {
-        if (!params.bool("pending").orElse(false) || params.integer("duration_ms").isPresent()) {
+        if (!params.bool("pending").orElse(false)
+                || params.integer("duration_ms").isPresent()) {
             throw GatewayException.invalidParams("the field until_ms needs pending, and no duration_ms");
         }
         request.succeed(RunOperations.poll(stream, host -> host.pause(name, until), over -> Json.object()));

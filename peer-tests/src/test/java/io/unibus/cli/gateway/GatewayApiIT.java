@@ -379,8 +379,9 @@ final class GatewayApiIT {
     private static String waitSideBySide(DescribedProgram alice, String stream, Json work, String job)
             throws Exception {
         String look = stream + ",'pending':true";
-        String event = "{'kind':'begin','use':'1 a','age_ms':0,'outer':'1 b','loose':true,'role':'binds','prompt':true},"
-                + "{'kind':'fail','use':'1 a','age_ms':0,'counts':'61 1','error':'e'},{'kind':'pace','use':'','age_ms':0}";
+        String event =
+                "{'kind':'begin','use':'1 a','age_ms':0,'outer':'1 b','loose':true,'role':'binds','prompt':true},"
+                        + "{'kind':'fail','use':'1 a','age_ms':0,'counts':'61 1','error':'e'},{'kind':'pace','use':'','age_ms':0}";
         alice.ask("runs.past", stream);
         alice.ask("runs.note", stream + ",'events':[" + event + "]");
         alice.ask("runs.note", stream + ",'events':[],'held':false");
@@ -449,7 +450,9 @@ final class GatewayApiIT {
         alice.ask("runs.park", paced + ",'stuck':'another path'");
         alice.ask("finish", paced);
         Polling.everyMillis(10)
-                .await("the pause", () -> alice.ask("jobs.get", job).text("stuck").isPresent());
+                .await(
+                        "the pause",
+                        () -> alice.ask("jobs.get", job).text("stuck").isPresent());
         return nextJob(alice, work);
     }
 

@@ -4,15 +4,15 @@ import static io.unibus.cli.call.ServiceScene.exitCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.client.job.JobPhase;
-import io.unibus.client.internal.run.RunHost;
-import io.unibus.client.internal.run.RunEvent;
-import io.unibus.client.call.ServiceHandle;
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.cli.job.move.QueueMove;
 import io.unibus.client.BusRoom;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.internal.run.RunEvent;
+import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
@@ -174,8 +174,7 @@ final class FlowCommandsIT {
                 head -c 1000000 /dev/zero
                 """);
         JobHandle job = jobs.submit(JobRequest.to("order").attempts(1));
-        Polling.everyMillis(50)
-                .await("the wait", () -> job.details().waitsFor().isPresent());
+        Polling.everyMillis(50).await("the wait", () -> job.details().waitsFor().isPresent());
 
         jobs.work("post", child -> {});
 
@@ -196,10 +195,12 @@ final class FlowCommandsIT {
         JobHandle job = jobs.submit(JobRequest.to("lost").attempts(1));
         Polling.everyMillis(20).await("the pause", () -> job.details().stuck().isPresent());
         worker.close();
-        Polling.everyMillis(20).await("the last run", () -> job.details().stuck().isPresent());
+        Polling.everyMillis(20)
+                .await("the last run", () -> job.details().stuck().isPresent());
 
         assertThat(succeed("job show flows " + job.id()))
-                .contains("(stuck)", "STUCK replay-diverged: a replay has begun 'post' without 'courier'", "independent")
+                .contains(
+                        "(stuck)", "STUCK replay-diverged: a replay has begun 'post' without 'courier'", "independent")
                 .doesNotContain("secret");
         assertThat(succeed("job show flows --json " + job.id()))
                 .contains("\"stuck\":\"a replay")

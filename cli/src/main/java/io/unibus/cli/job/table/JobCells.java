@@ -33,8 +33,7 @@ public final class JobCells {
             return "running (cancelling)";
         }
         return withError(
-                JsonViews.word(job.phase()),
-                job.stuck().map(reason -> "stuck").or(job.info()::error));
+                JsonViews.word(job.phase()), job.stuck().map(reason -> "stuck").or(job.info()::error));
     }
 
     static String withError(String state, Optional<String> error) {

@@ -93,9 +93,8 @@ final class JobDecisions {
     }
 
     List<RunEvent> pastEvents() {
-        List<StepNote> earlier = ownNotes().stream()
-                .filter(note -> note.run() != attempt.token)
-                .toList();
+        List<StepNote> earlier =
+                ownNotes().stream().filter(note -> note.run() != attempt.token).toList();
         earlier.forEach(joined::load);
         return events.pastIn(earlier);
     }

@@ -49,8 +49,8 @@ final class JoinedNames {
 
     /** Returns the digests for the next note. A child with a result needs none. Call it with the ledger's monitor. */
     List<BinaryId> lackingIn(LedgerJob parent) {
-        unsaved.removeIf(name ->
-                parent.flow().child(name).flatMap(LedgerChild::result).isPresent()
+        unsaved.removeIf(
+                name -> parent.flow().child(name).flatMap(LedgerChild::result).isPresent()
                         || stored.contains(JoinFailures.digestOf(name)));
         return unsaved.stream().map(JoinFailures::digestOf).toList();
     }

@@ -43,7 +43,8 @@ record StepNote(long run, Map<Integer, RunEvent> events, List<BinaryId> joined) 
             Optional<RecordNote> failures, long run, Map<Integer, byte[]> events, List<BinaryId> joined) {
         BinaryOutput out = failures.map(RecordNote::extend)
                 .orElseGet(() -> new BinaryOutput().number(0).number(0));
-        out.number(run).list(events.entrySet(), event -> out.number(event.getKey()).raw(event.getValue()));
+        out.number(run)
+                .list(events.entrySet(), event -> out.number(event.getKey()).raw(event.getValue()));
         return new RecordNote(joined.isEmpty() ? out : out.list(joined, out::id));
     }
 }
