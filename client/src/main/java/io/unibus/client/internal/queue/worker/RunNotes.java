@@ -20,7 +20,7 @@ final class RunNotes {
     /** Holds a stored error for each step of a job. As JSON, the events take at most twice as much, which is half a line of the gateway. */
     static final int MAX_JOB_BYTES = 6 << 20;
 
-    /** What an event counts beyond its stored size, for its number in a note and the names of its fields in JSON. */
+    /** The bytes that an event counts beyond its stored size, for its number in a note and the names of its fields in JSON. */
     private static final int EVENT_OVERHEAD = 32;
 
     /** The run of an event, and its number in that run. Steps can reach the log in another order. */

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the note of a step holds after the failures of joins.
+ * The part of the note of a step that follows the failures of joins.
  *
  * @param run the token of the run that has written it; 0 if the note holds only failures
  * @param events by their numbers in that run
