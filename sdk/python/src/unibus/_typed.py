@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import enum
 import functools
@@ -9,7 +10,7 @@ import json
 import re
 import types
 import typing
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import date, datetime
 from decimal import Decimal
 from typing import Any
@@ -28,6 +29,18 @@ class InvalidValueError(PermanentError, TypeError, ValueError):
 class _MismatchError(Exception):
     def __init__(self, *problems: tuple[str, str]) -> None:
         super().__init__("; ".join(f"{path[1:]}: {text}" if path else text for path, text in problems[:_NAMED_FIELDS]))
+
+
+@contextlib.contextmanager
+def refusing(rule: str) -> Iterator[None]:
+    """Turns whatever a conversion raises into ``invalid-value``. Of an unusual error it names only the class, which holds no secret."""
+    try:
+        yield
+    except (InvalidValueError, KeyboardInterrupt, SystemExit):
+        raise
+    except BaseException as error:
+        reason = error if isinstance(error, TypeError | ValueError | RecursionError) else type(error).__name__
+        raise InvalidValueError("invalid-value", f"{rule}: {reason}") from error
 
 
 def plain(value: Any) -> object:

@@ -13,7 +13,7 @@ from types import MappingProxyType
 from typing import Any, TypeVar
 
 from . import _data as data
-from ._typed import InvalidValueError
+from ._typed import refusing
 
 Json = dict[str, Any]
 
@@ -40,12 +40,10 @@ def sendable(content: object) -> data.Payload | None:
 
 def replyable(reply: object) -> data.Payload | None:
     """Returns what a handler has returned or yielded, as JSON unless it can be sent as it is."""
-    try:
+    with refusing("the handler must return text, bytes or a JSON value"):
         if isinstance(reply, str) and not reply.isascii():
             reply.encode()
         return reply if reply is None or isinstance(reply, data.Payload) else data.json_content(reply)
-    except (TypeError, ValueError, RecursionError) as error:
-        raise InvalidValueError("invalid-value", f"the handler must return text, bytes or a JSON value: {error}") from error
 
 
 def returnable(result: object) -> data.JobPayload | None:

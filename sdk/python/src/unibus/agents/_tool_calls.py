@@ -20,6 +20,7 @@ from .._cut_pairs import well_formed
 from .._errors import CallError, PermanentError, RetryAfterError
 from .._failures import chosen_error
 from .._job_labels import label_of
+from .._step_values import encode_step
 from ._notes import TurnNotes
 from ._retries import PatientStep
 from ._run import TurnRun
@@ -28,6 +29,7 @@ from ._tool_tries import ToolTry, running_try
 _log = logging.getLogger("unibus")
 
 ERROR_PREFIX = "Error: "
+_LOST_PREFIX = "The tool was completed, but its result is lost: "
 _BYTES = (bytes, bytearray, memoryview)
 _SENT_LENGTH = 1000  # of the arguments, which the gateway cuts further
 _SKIPPED_APPROVAL = "the tool %r of %s has run without the approval that it had asked for: decide in a step whether it asks"
@@ -70,14 +72,14 @@ async def _run_to_end(value: object) -> object:
 
 
 def _without_bytes(value: object) -> object:
-    """Turns the bytes inside a result into base64, as TypeScript does. The step words the refusal of what JSON still cannot hold."""
+    """Turns the bytes inside a result into base64, as TypeScript does. What JSON still cannot hold stays as it is."""
 
     def plain(part: object) -> object:
         return base64.b64encode(part).decode() if isinstance(part, _BYTES) else _typed.plain(part)
 
     try:
         return value if isinstance(value, (str, *_BYTES)) else json.loads(json.dumps(value, default=plain))
-    except (TypeError, ValueError, RecursionError):
+    except Exception:
         return value
 
 
@@ -99,7 +101,7 @@ class ToolCall:
                 raise
             await self._store("failed")
             if self._notes.state_of(self._key) == "done":
-                return f"The tool was completed, but its result is lost: {error.message}"
+                return _LOST_PREFIX + error.message
             return ERROR_PREFIX + error.message
         if self._notes.state_of(self._key) in ("begun", "approved"):  # a crash came between the step and its note
             self._note("done")
@@ -129,8 +131,17 @@ class ToolCall:
             self._note("done")
         if isinstance(value, Failure):
             await self._store("failed")
-            return value.value
-        return _without_bytes(value)
+            return self._storable(value.value, ERROR_PREFIX)
+        return self._storable(_without_bytes(value), _LOST_PREFIX)
+
+    def _storable(self, value: object, prefix: str) -> object:
+        """Returns a text for the model in place of a value that no step can store, and that would end the job."""
+        try:
+            encode_step(self._key, value)
+        except CallError as error:
+            _log.warning("the tool %r of %s has run, but its result is lost: %s", self._tool, label_of(self._run.job), error.message)
+            return prefix + error.message
+        return value
 
     async def _on_error(self, error: Exception) -> None:
         chosen = chosen_error(error)

@@ -6,6 +6,7 @@ import asyncio
 import builtins
 import concurrent.futures
 import contextlib
+import functools
 import inspect
 import logging
 from collections.abc import Awaitable, Callable, Generator, Iterable, Iterator, Mapping, Sequence
@@ -20,6 +21,7 @@ from .._failures import as_failure, exc_info_of, result_of
 from .._handler_slot import current_slot
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
 from .._operations import RunOperation
+from .._step_values import call_blocking
 from .._steps import StepRun
 from ._steps import BlockingSteps
 from ._twins import _HandlerBound, _Twinned, blocking, run_here
@@ -194,7 +196,8 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
 
         With a `timeout`, `work` runs on a daemon thread. Nothing can stop that thread, but after that time it can begin no step.
         """
-        value: _T = run_here(self._twin.step(name, work, type=type, keep_failure=keep_failure, timeout=timeout))
+        finishing: Any = functools.partial(call_blocking, work) if callable(work) else work
+        value: _T = run_here(self._twin.step(name, finishing, type=type, keep_failure=keep_failure, timeout=timeout))
         return value
 
 

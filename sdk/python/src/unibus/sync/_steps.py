@@ -166,6 +166,8 @@ class BlockingSteps(_HandlerBound[StepRun]):
         except Exception as error:
             if self._twin.host.is_stopping():  # nothing is handed over any more
                 raise
+            if error is self.failures.fatal and operation.is_loose:  # it may be a part of the handler's own steps
+                self.failures.spoiled.update(self._own)
             return error
         finally:
             if not operation.is_loose:
