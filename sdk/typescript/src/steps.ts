@@ -1,20 +1,13 @@
 // The steps, sleeps and progress of one run of a job's handler.
 
-import { Buffer } from 'node:buffer';
-import { LOADED_BYTES } from './contents.js';
-import { CallError, PermanentError, RetryAfterError } from './errors.js';
-import { failureText, isRefusal, keptError, wrongArgument } from './failures.js';
-import { JSON_TYPE } from './json.js';
-import { storable } from './returned.js';
+import { PermanentError, RetryAfterError } from './errors.js';
+import { wrongArgument } from './failures.js';
 import type { Poll } from './run/host.js';
-import { storedName } from './run/names.js';
 import type { RunOperation } from './run/operation.js';
 import type { StepRun, ValueStore } from './run/run.js';
-import { check, type Schema } from './schema.js';
-import { snapshotBody } from './snapshots.js';
-import type { Body, Content } from './types.js';
+import type { Schema } from './schema.js';
+import { findOutcome, storeFailure, storeValue } from './stepvalues.js';
 import { deferred, handled, LONGEST_TIMER_MS, onAbort } from './waiting.js';
-import { decode, encodeBody } from './wire.js';
 
 export interface StepOptions {
   /**
@@ -92,8 +85,9 @@ export function stepsOf(queue: StepStore, currentRun: () => StepRun): JobSteps {
         throw wrongArgument(new RangeError(`The option timeoutMs cannot be ${options.timeoutMs}`));
       const run = currentRun();
       return await run.step<T>(name, async (step) => {
-        const outcome = (await storedOutcome(run, step)) ?? (await newOutcome(run, step, work, options));
-        return outcome instanceof PermanentError ? outcome : await readStep(name, outcome, options.type);
+        const found = await findOutcome(run, step, options.type);
+        if (!found) return await newOutcome(run, step, work, options);
+        return found instanceof PermanentError ? found : found.value;
       });
     },
   };
@@ -103,24 +97,7 @@ function isDuration(ms: number): boolean {
   return Number.isFinite(ms) && ms >= 0;
 }
 
-/** Gives the stored value or the kept failure. */
-async function storedOutcome(run: StepRun, step: RunOperation): Promise<Content | PermanentError | undefined> {
-  for (const name of [step.stored, storedName(step.stored, 'failed')]) {
-    const stored = await run.find(name);
-    if (!stored) continue;
-    const note = await run.find(storedName(name, 0));
-    if (note) run.counts.skipInside(step, note.text);
-    return name === step.stored ? stored : keptError(stored.text);
-  }
-  return undefined;
-}
-
-async function newOutcome(
-  run: StepRun,
-  step: RunOperation,
-  work: Work,
-  options: AnyStepOptions<unknown>,
-): Promise<Content | PermanentError> {
+async function newOutcome<T>(run: StepRun, step: RunOperation, work: Work, options: AnyStepOptions<T>): Promise<T | PermanentError> {
   const { type, keepFailure = false, timeoutMs } = options;
   const { failures, abort } = run;
   step.keepsFailure = keepFailure;
@@ -135,16 +112,10 @@ async function newOutcome(
       failures.noteThrower(error, step.stored);
       throw error;
     }
-    const kept = keep(run, step, error);
-    await failures.store();
-    return kept;
+    return await storeFailure(run, step, error);
   }
   run.endWork(step, { isFinal: true });
-  return await store(run, step, value, type).catch((error) => {
-    if (!isRefusal(error) || failures.fatal || !failures.hasHandler) throw error;
-    failures.warn(step.stored, error);
-    return keep(run, step, error);
-  });
+  return await storeValue(run, step, value, type);
 }
 
 async function workInTime(step: RunOperation, work: Work, timeoutMs: number, ofJob: AbortSignal): Promise<unknown> {
@@ -163,39 +134,4 @@ async function workInTime(step: RunOperation, work: Work, timeoutMs: number, ofJ
     clearTimeout(timer);
     stopListening();
   }
-}
-
-function keep({ counts, failures }: StepRun, step: RunOperation, error: unknown): PermanentError {
-  const [failed, text, note] = [storedName(step.stored, 'failed'), failureText(error), counts.inside(step)];
-  if (note) failures.unstored.set(storedName(failed, 0), note);
-  failures.unstored.set(failed, text);
-  return keptError(text);
-}
-
-async function store(run: StepRun, step: RunOperation, value: unknown, type: Schema<unknown> | undefined): Promise<Content> {
-  const body = snapshotBody(encodeStep(step.name, value, type !== undefined));
-  // A stored value that does not fit would also fail each retry.
-  if (type) await readStep(step.name, decode({ type: typeof body === 'string' ? 'text/plain' : '', ...encodeBody(body) }), type);
-  const note = run.counts.inside(step);
-  if (note) await run.store(storedName(step.stored, 0), note);
-  return await run.store(step.stored, body);
-}
-
-async function readStep<T>(name: string, stored: Content, type: Schema<T> | undefined): Promise<T> {
-  return type ? await check(type, decodeStep(stored), `The value of the step '${name}'`) : decodeStep<T>(stored);
-}
-
-export function encodeStep(name: string, value: unknown, isTyped = false): Body {
-  // Only JSON can hold half of a surrogate pair.
-  const isPlain = value instanceof Uint8Array || (typeof value === 'string' && !/\p{Surrogate}/u.test(value));
-  const text = isPlain ? '' : storable(`The step '${name}'`, value, isTyped);
-  if (Buffer.byteLength(isPlain ? value : text) > LOADED_BYTES) {
-    throw new CallError('too-large', `The step '${name}' has more than ${LOADED_BYTES} bytes: store it as a file, and use its id`);
-  }
-  return isPlain ? value : { type: JSON_TYPE, text };
-}
-
-export function decodeStep<T>(stored: Content): T {
-  if (stored.type === JSON_TYPE) return (stored.data.length > 0 ? JSON.parse(stored.text) : undefined) as T;
-  return (stored.type === 'text/plain' ? stored.text : stored.data.slice()) as T;
 }

@@ -96,7 +96,7 @@ export class ToolRun {
 
   /** Gives the result of the work, or the text of its error. `around` encloses each try. */
   async perform(work: () => unknown, around: (inTry: () => Promise<unknown>) => Promise<unknown>): Promise<unknown> {
-    const { journal } = this.#context;
+    const { host, journal } = this.#context;
     try {
       const tryOnce = () => around(() => this.#try(work));
       const result = await patientStep(this.#context, this.#call.key, tryOnce, POLICY).finally(() => this.#returned);
@@ -104,7 +104,7 @@ export class ToolRun {
       journal.addResult(result);
       return result;
     } catch (error) {
-      if (journal.hasEnded || !(error instanceof PermanentError)) throw journal.fail(error);
+      if (journal.hasEnded || host.currentRun().failures.fatal || !(error instanceof PermanentError)) throw journal.fail(error);
       if (journal.stateOf(this.#call.key) === 'done') return lostResult(this.#context, this.#call.tool, error);
       await this.#note('failed');
       failedWorks.add(work);

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
-import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError } from '../errors.js';
+import { CallError, GatewayError, JobSleep, PermanentError } from '../errors.js';
 import { StepFailures } from '../failures.js';
 import type { Body, Content } from '../types.js';
 import { deferred, ignore, onAbort } from '../waiting.js';
@@ -42,7 +42,7 @@ export function nextTurn(): Promise<void> {
 /** One call of a handler. It names the operations, and finds or stores their values. */
 export class StepRun {
   readonly abort: AbortController;
-  readonly failures: StepFailures;
+  readonly failures = new StepFailures();
   readonly counts = new NameCounts();
   readonly output = new OutputJoiner();
   /** Is false if the handler knows its result without its stored steps. */
@@ -64,10 +64,6 @@ export class StepRun {
 
   constructor(abort: AbortController, host: RunHost, history: History, values: ValueStore, warnings: RunWarnings) {
     this.abort = abort;
-    this.failures = new StepFailures(
-      (name, text) => this.store(name, text),
-      (clause) => warnings.tell(clause),
-    );
     this.#host = host;
     this.#values = values;
     this.#warnings = warnings;
@@ -83,7 +79,7 @@ export class StepRun {
       },
       blocked: (rival, head) => warnings.blockedOutcome(rival, head),
       park: (waits) => this.#park(waits),
-      fail: (error) => this.#fail(error),
+      fail: (error) => this.fail(error),
     });
   }
 
@@ -109,9 +105,8 @@ export class StepRun {
       if (this.failures.fatal) throw this.failures.fatal;
       return result;
     } catch (error) {
-      if (error instanceof RetryAfterError) await this.failures.store();
       if (!this.abort.signal.aborted) await this.#retries.forgetCausesOf(error);
-      throw this.failures.verdictOn(error);
+      throw this.failures.fatal ?? error;
     }
   }
 
@@ -132,7 +127,7 @@ export class StepRun {
       if (operation.isWait) this.#warnings.waiting();
       this.#notes.send();
       const answer = await poll(operation.stored).catch((error) => {
-        if (error instanceof CallError && FATAL.includes(error.code)) this.#fail(new PermanentError(error.code, error.message));
+        if (error instanceof CallError && FATAL.includes(error.code)) this.fail(new PermanentError(error.code, error.message));
         throw error;
       });
       return answer === 'pending' ? answer : { kind: 'end', ...answer };
@@ -149,7 +144,7 @@ export class StepRun {
     const question = this.#order.open.find((operation) => operation.kind === 'question' && operation.name === name);
     if (!question || this.#isEnded) return false;
     if (this.#past.mustEnd(question.id)) {
-      this.#fail(
+      this.fail(
         new CallError('replay-diverged', `'${name}' is withdrawn, but has ended in an earlier run: let no native timer decide that`),
       );
       throw this.failures.fatal;
@@ -240,7 +235,12 @@ export class StepRun {
     else this.#asksInTurn &&= !this.#order.open.some((other) => other.isWait && (other.kind === 'question') !== (kind === 'question'));
     this.#retries.begin(operation);
     this.#order.begin(operation);
-    return (await operation.result.promise) as T;
+    try {
+      return (await operation.result.promise) as T;
+    } catch (error) {
+      if (this.failures.fatal) this.#spoil(outer);
+      throw error;
+    }
   }
 
   /** Rejects a call that cannot begin, unless the handler is given up. */
@@ -260,7 +260,6 @@ export class StepRun {
 
   async #perform(operation: RunOperation, body: (operation: RunOperation) => Promise<Outcome | 'pending'>): Promise<Outcome | 'pending'> {
     try {
-      await this.failures.store();
       return await body(operation);
     } catch (error) {
       return { kind: 'fail', error: error === this.abort.signal.reason ? this.#excused(error) : error };
@@ -287,7 +286,6 @@ export class StepRun {
   async #park(waits: RunOperation[]): Promise<void> {
     this.#isLate = true;
     this.#warnings.waiting();
-    await this.failures.store();
     this.#notes.send();
     await this.#host.park(waits.map(({ stored }) => stored));
     this.#isLate = false;
@@ -298,7 +296,7 @@ export class StepRun {
   }
 
   /** Fails the attempt, whoever catches the error. */
-  #fail(error: unknown): void {
+  fail(error: unknown): void {
     if (this.abort.signal.aborted || this.failures.fatal) return;
     this.failures.fatal = this.#excused(error);
     this.#order.stop(this.failures.fatal);
@@ -333,11 +331,17 @@ export class StepRun {
 
   #checkRunning(outer: readonly RunOperation[]): void {
     if (this.abort.signal.aborted) throw this.#excused(this.abort.signal.reason);
-    if (this.failures.fatal) throw this.failures.fatal;
+    if (this.failures.fatal) throw this.#spoil(outer);
     for (const { refusal } of outer) if (refusal) throw refusal;
     const expired = outer.find(({ timeout }) => timeout?.aborted);
     if (expired) throw this.#excused(expired.timeout?.reason);
     if (this.#isEnded && outer.every(({ isOver }) => isOver)) throw excuse(new CallError('ended', 'The handler of the job has returned'));
+  }
+
+  /** Returns the fatal error for an operation inside these steps. Their work may catch it, so they store nothing. */
+  #spoil(outer: readonly RunOperation[]): unknown {
+    for (const step of outer) step.refusal ??= this.failures.fatal;
+    return this.failures.fatal;
   }
 
   #checkOverlap(name: string, kind: OperationKind, outer: readonly RunOperation[]): void {
