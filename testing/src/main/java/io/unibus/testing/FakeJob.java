@@ -319,6 +319,19 @@ public final class FakeJob implements IncomingJob {
     }
 
     @Override
+    public <T> T json(JsonCodec<T> codec) {
+        return stepRun.withCodec(() -> IncomingJob.super.json(codec));
+    }
+
+    @Override
+    public <T> void replyJson(JsonCodec<T> codec, T value) {
+        stepRun.withCodec(() -> {
+            IncomingJob.super.replyJson(codec, value);
+            return true;
+        });
+    }
+
+    @Override
     public Map<String, String> headers() {
         return options.headers();
     }

@@ -139,18 +139,27 @@ public final class AttemptSocket implements Closeable {
         try {
             return perform(request, connection);
         } catch (JobFailureException | JobSleepException e) {
-            verdict.complete(e);
-            steps.finish();
-            over.complete(true);
-            connection.read(ByteBuffer.allocate(1)); // holds the script at this line until it is ended
-            throw new IOException("the attempt has ended", e);
+            throw end(steps.failure().orElse(e), connection);
         } catch (IllegalArgumentException | FatalException e) {
             wrongArgument = Optional.of(String.valueOf(e.getMessage()));
             return new AttemptMessage(Kind.MALFORMED, "", String.valueOf(e.getMessage()));
         } catch (ClientException | IllegalStateException e) {
+            Optional<RuntimeException> failure = steps.failure();
+            if (failure.isPresent()) {
+                throw end(failure.get(), connection);
+            }
             String code = e instanceof CallException call ? call.code() : CallException.FAILED;
             return new AttemptMessage(Kind.ERROR, code, String.valueOf(e.getMessage()));
         }
+    }
+
+    /** Ends the attempt, and holds the script at the line of its request until it is ended. */
+    private IOException end(RuntimeException reason, SocketChannel connection) throws IOException {
+        verdict.complete(reason);
+        steps.finish();
+        over.complete(true);
+        connection.read(ByteBuffer.allocate(1));
+        return new IOException("the attempt has ended", reason);
     }
 
     private AttemptMessage perform(AttemptMessage request, SocketChannel connection) throws Exception {
@@ -183,18 +192,18 @@ public final class AttemptSocket implements Closeable {
     }
 
     /** Lets the other side run the command of a step, and returns its output. */
-    private static byte[] outputFrom(SocketChannel connection) throws IOException {
+    private byte[] outputFrom(SocketChannel connection) throws IOException {
         new AttemptMessage(Kind.NO_VALUE, "", "").writeTo(connection);
         AttemptMessage end = AttemptMessage.readFrom(connection);
         return switch (end.kind()) {
             case STORE_STEP -> end.value();
-            case FAIL -> throw JobFailureException.permanent(end.name(), end.text());
+            case FAIL -> throw steps.fail(JobFailureException.permanent(end.name(), end.text())); // its output is too large
             default -> throw new CallException(end.name(), "the command of the step has failed");
         };
     }
 
     /** Returns the output of a step that keeps its failure. A killed {@code job step} has no outcome that could be kept. */
-    private static byte[] outcomeFrom(SocketChannel connection) throws InterruptedException {
+    private byte[] outcomeFrom(SocketChannel connection) throws InterruptedException {
         try {
             return outputFrom(connection);
         } catch (IOException e) {

@@ -71,6 +71,16 @@ public final class StepRun {
         return steps.ask(question);
     }
 
+    /** Refuses all further steps and waits, whoever catches the error, and returns the error to throw. */
+    public RuntimeException fail(RuntimeException error) {
+        return steps.fail(error);
+    }
+
+    /** Returns the error with which the attempt must end whatever its handler does, as when the value of a step is refused. */
+    public Optional<RuntimeException> failure() {
+        return steps.failure();
+    }
+
     /** Refuses further steps, and waits up to 60 s for those that have begun. An interrupt ends the wait. A cancelled job does not wait. */
     public void finish() {
         steps.finish();

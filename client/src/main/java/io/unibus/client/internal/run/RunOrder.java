@@ -41,7 +41,6 @@ final class RunOrder {
 
     private final IncomingJob job;
     private final RunHost host;
-    private final StepFailures failures;
     private final RunThreads threads;
     private final RefusalLimit refusals;
     private final Thread handler = Thread.currentThread();
@@ -98,8 +97,7 @@ final class RunOrder {
     @GuardedBy("this")
     private boolean hasWarnedOfChangedWait;
 
-    RunOrder(IncomingJob job, RunHost host, StepFailures failures) {
-        this.failures = failures;
+    RunOrder(IncomingJob job, RunHost host) {
         this.job = job;
         this.host = host;
         this.threads = host.threads();
@@ -174,7 +172,9 @@ final class RunOrder {
 
     @GuardedBy("this")
     private void requireRunning(List<RunOperation> outer) {
-        requireSound();
+        if (fatal.isPresent()) {
+            throw fail(fatal.get(), outer);
+        }
         if (job.isCancelled() || (isEnded && outer.isEmpty())) {
             throw ended();
         }
@@ -491,7 +491,6 @@ final class RunOrder {
             fallAsleep();
         }
         try {
-            failures.store();
             if (!questions.isEmpty()) {
                 save(questions);
             }
@@ -635,6 +634,20 @@ final class RunOrder {
         fatal = Optional.of(fatal.orElse(error));
         advance();
         return fatal.orElseThrow();
+    }
+
+    /** Fails the run with an error that is thrown inside these steps. Their work may catch it, so they store nothing. */
+    synchronized RuntimeException fail(RuntimeException error, List<RunOperation> around) {
+        RuntimeException first = fatal.orElse(error);
+        for (RunOperation step : around) {
+            refuse(step, first, false);
+        }
+        return fail(first);
+    }
+
+    /** Returns the error that fails the whole run. */
+    synchronized Optional<RuntimeException> failure() {
+        return fatal;
     }
 
     synchronized void requireSound() {

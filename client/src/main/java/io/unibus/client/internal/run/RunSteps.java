@@ -24,12 +24,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The steps, spawns and waits of one run of a handler. It finds or stores their values when the {@link RunOrder} lets it. Thread-safe. */
 public final class RunSteps {
-    private static final String INVALID_VALUE = "invalid-value";
-
     /** The errors that no handler may catch, since a replay may not repeat them. Both the fallback and the work would then run. */
     private static final Set<String> FATAL = Set.of("child-changed", "question-changed", "invalid-question");
 
@@ -40,16 +39,8 @@ public final class RunSteps {
     private final RunOrder order;
     private final StepBranches branches;
     private final StepFailures failures;
+    private final StepStore store;
     private final boolean interruptsCancel;
-
-    /** Leaves the work of a step whose value its codec has refused. */
-    private static final class InvalidValueException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        InvalidValueException(MalformedException refusal) {
-            super(refusal.getMessage());
-        }
-    }
 
     /** Leaves the work of a step that has passed its own time-out. */
     private static final class TimeOutException extends Exception {
@@ -61,7 +52,7 @@ public final class RunSteps {
         CallPart get();
     }
 
-    /** False while a test calls the steps of a fake directly, so that there is no run that could keep a failure. */
+    /** False while a test calls the steps of a fake directly, so that there is no run to fail. */
     private volatile boolean hasHandler;
 
     /** Creates a run on the handler's thread. */
@@ -74,7 +65,8 @@ public final class RunSteps {
         this.job = job;
         this.host = host;
         this.failures = new StepFailures(job);
-        this.order = new RunOrder(job, host, failures);
+        this.store = new StepStore(job, this::fail);
+        this.order = new RunOrder(job, host);
         this.branches = new StepBranches(order, host.threads());
     }
 
@@ -82,14 +74,19 @@ public final class RunSteps {
     public static RunSteps forProcess(IncomingJob job) {
         RunHost host = ((RunHost.Provider) job).host();
         host.keepSlot(PROCESS_IDLE_TIME);
-        return new RunSteps(job, host, /* interruptsCancel= */ false);
+        RunSteps steps = new RunSteps(job, host, /* interruptsCancel= */ false);
+        steps.hasHandler = true;
+        return steps;
     }
 
-    /** Runs a handler, and then calls {@link #finish}. A changed child or question is thrown even if the handler has caught it. */
+    /** Runs a handler, and then calls {@link #finish}. An error that fails the run is thrown even if the handler has caught it. */
     public void run(JobHandler handler) throws Exception {
         hasHandler = true;
         try {
             handleAndFinish(handler);
+        } catch (Error e) {
+            order.requireSound();
+            throw e;
         } catch (Exception e) {
             order.requireSound();
             if (!job.isCancelled() && order.skipCausesOf(e)) {
@@ -118,41 +115,55 @@ public final class RunSteps {
             String name, StepValue<T> form, Optional<StepOption> option, Optional<Duration> timeout, Callable<T> work)
             throws Exception {
         timeout.ifPresent(QueueLimits::requireDelay);
-        Callable<CallPart> writing = () -> written(form, work.call());
+        Callable<Supplier<CallPart>> working = () -> {
+            T value = work.call();
+            return () -> form.write(value);
+        };
         CallPart stored = runStep(
                 name,
                 option.isPresent(),
                 timeout.isEmpty()
-                        ? writing
-                        : () -> branches.within(timeout.get(), writing).orElseThrow(TimeOutException::new));
+                        ? working
+                        : () -> branches.within(timeout.get(), working).orElseThrow(TimeOutException::new));
+        return store.read(name, form, stored);
+    }
+
+    /** Runs a method of the job that applies a codec. A refusal fails the run, whoever catches it. */
+    public <T> T withCodec(Supplier<T> method) {
         try {
-            return form.read(stored);
-        } catch (MalformedException e) {
-            throw invalidValue(name, e);
+            return method.get();
+        } catch (CallException | JobFailureException e) {
+            throw e.getCause() instanceof MalformedException ? fail(e) : e;
         }
     }
 
-    private static <T> CallPart written(StepValue<T> form, T value) throws InvalidValueException {
-        try {
-            return form.write(value);
-        } catch (MalformedException e) {
-            throw new InvalidValueException(e);
-        }
+    /** Fails the run whoever catches the error, and returns the error to throw. */
+    public RuntimeException fail(RuntimeException error) {
+        List<RunOperation> around = branches.enclosingSteps();
+        // A thread outside all steps may work for those of the handler's thread.
+        return hasHandler ? order.fail(error, around.isEmpty() ? branches.stepsOfHandler() : around) : error;
     }
 
-    private static JobFailureException invalidValue(String step, Exception reason) {
-        return JobFailureException.permanent(
-                INVALID_VALUE, "the value of the step '" + step + "' does not fit: " + reason.getMessage());
+    /** Returns the error that fails the whole run. */
+    public Optional<RuntimeException> failure() {
+        return order.failure();
     }
 
     /** Runs a step whose value is bytes. */
     public CallPart step(String name, MessageType type, Callable<byte[]> work) throws Exception {
-        return runStep(name, /* keepsFailure= */ false, () -> new CallPart(type, work.call()));
+        return runStep(name, /* keepsFailure= */ false, asBytes(type, work));
     }
 
     /** Runs a step whose value is bytes, with an option. */
     public CallPart step(String name, StepOption option, MessageType type, Callable<byte[]> work) throws Exception {
-        return runStep(name, option == StepOption.KEEP_FAILURE, () -> new CallPart(type, work.call()));
+        return runStep(name, option == StepOption.KEEP_FAILURE, asBytes(type, work));
+    }
+
+    private static Callable<Supplier<CallPart>> asBytes(MessageType type, Callable<byte[]> work) {
+        return () -> {
+            byte[] value = work.call();
+            return () -> new CallPart(type, value);
+        };
     }
 
     /** Implements {@link IncomingJob#first}. */
@@ -168,7 +179,7 @@ public final class RunSteps {
         return failures.stepOf(thrown);
     }
 
-    private CallPart runStep(String name, boolean keepsFailure, Callable<CallPart> work) throws Exception {
+    private CallPart runStep(String name, boolean keepsFailure, Callable<Supplier<CallPart>> work) throws Exception {
         RunOperation operation = order.begin(name, Kind.STEP, branches.enclosingSteps());
         operation.keepsFailure = keepsFailure;
         order.awaitTurn(operation);
@@ -195,9 +206,8 @@ public final class RunSteps {
         }
     }
 
-    private StepOutcome outcomeOf(RunOperation operation, Callable<CallPart> work) throws Exception {
+    private StepOutcome outcomeOf(RunOperation operation, Callable<Supplier<CallPart>> work) throws Exception {
         Optional<RunOperation> repeated = repeatedBeside(operation);
-        failures.store();
         Optional<JobFailureException> retry = order.keptRetryOf(operation);
         if (retry.isPresent()) {
             throw retry.get();
@@ -226,7 +236,7 @@ public final class RunSteps {
 
     /** Returns what is stored under a name, and then counts the operations inside that step. */
     private Optional<CallPart> replay(RunOperation operation, String stored, Optional<RunOperation> repeated) {
-        Optional<CallPart> found = job.findStep(stored);
+        Optional<CallPart> found = store.find(stored);
         if (found.isPresent() && repeated.isPresent()) {
             throw JobFailureException.permanent(
                     "step-overlap",
@@ -235,21 +245,15 @@ public final class RunSteps {
                             + "', so its stored value may be that of an earlier use: give each use of both its own name");
         }
         if (found.isPresent()) {
-            job.findStep(StepNames.ofInnerCounts(stored)).ifPresent(note -> order.skipInner(operation, note.text()));
+            store.find(StepNames.ofInnerCounts(stored)).ifPresent(note -> order.skipInner(operation, note.text()));
         }
         return found;
     }
 
-    private StepOutcome perform(RunOperation operation, Callable<CallPart> work) throws Exception {
-        CallPart value;
+    private StepOutcome perform(RunOperation operation, Callable<Supplier<CallPart>> work) throws Exception {
+        Supplier<CallPart> value;
         try {
             value = branches.inside(operation, work);
-        } catch (InvalidValueException e) {
-            JobFailureException invalid = invalidValue(operation.name, e);
-            if (!hasHandler) {
-                throw invalid;
-            }
-            return refused(operation, invalid);
         } catch (TimeOutException e) {
             return keep(
                     operation,
@@ -267,41 +271,29 @@ public final class RunSteps {
     /** Returns a kept failure, which is thrown as the class that the step documents for it. */
     private static StepOutcome thrown(RunOperation operation, CallException kept) {
         return () -> {
-            throw !operation.keepsFailure && kept.code().equals(INVALID_VALUE)
-                    ? JobFailureException.permanent(INVALID_VALUE, String.valueOf(kept.getMessage()))
+            throw !operation.keepsFailure && kept.code().equals(JsonValues.INVALID_VALUE)
+                    ? JobFailureException.permanent(JsonValues.INVALID_VALUE, String.valueOf(kept.getMessage()))
                     : kept;
         };
     }
 
-    private StepOutcome store(RunOperation operation, CallPart value) {
+    private StepOutcome store(RunOperation operation, Supplier<CallPart> value) {
         if (operation.refusal.isPresent()) { // its work may have caught the error of an operation inside it
             throw operation.refusal.get();
         }
-        try {
-            int receipt = order.send();
-            CallPart stored = failures.store(operation.stored, value, innerCounts(operation));
-            order.stored(receipt);
-            return () -> stored;
-        } catch (CallException e) {
-            if (!StepFailures.isRefusal(e)) {
-                throw e;
-            }
-            return refused(operation, e);
-        }
-    }
-
-    private StepOutcome refused(RunOperation operation, Exception refusal) {
-        StepLog.notStored(job, operation.stored, refusal);
-        return thrown(operation, failures.add(operation, refusal, innerCounts(operation), /* isOfValue= */ true));
+        int receipt = order.send();
+        CallPart stored = store.store(operation, value, innerCounts(operation));
+        order.stored(receipt);
+        return () -> stored;
     }
 
     private StepOutcome keep(RunOperation operation, Exception thrown) {
         order.requireSound();
-        CallException kept = failures.add(operation, thrown, innerCounts(operation), /* isOfValue= */ false);
+        CallPart failure = StepFailures.kept(thrown);
         int receipt = order.send();
-        failures.store();
+        store.keep(operation, failure, innerCounts(operation));
         order.stored(receipt);
-        return thrown(operation, kept);
+        return thrown(operation, failures.errorOf(failure));
     }
 
     private String innerCounts(RunOperation step) {
@@ -385,7 +377,6 @@ public final class RunSteps {
         while (ended.isEmpty()) {
             try {
                 order.send();
-                failures.store();
                 ended = poll.apply(operation.stored);
             } catch (RuntimeException e) {
                 RuntimeException thrown =

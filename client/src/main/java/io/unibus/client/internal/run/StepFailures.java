@@ -3,7 +3,6 @@ package io.unibus.client.internal.run;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.call.HandlerErrors;
-import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.protocol.frame.MessageType;
@@ -14,30 +13,20 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 
-/**
- * The kept failures of one run. The refusal of a value is stored only when the handler goes on without that value. Otherwise it ends
- * the job, and a retry with a corrected handler must run the step. Thread-safe.
- */
+/** The failures of the steps of one run. Thread-safe. */
 final class StepFailures {
-    private static final Set<String> REFUSALS =
-            Set.of(CallException.TOO_LARGE, "too-many-steps", QueueLimits.QUEUE_FULL);
     private static final int MAX_LENGTH = 2_000;
     private static final int MAX_THROWERS = 64;
 
     private record Thrower(Throwable error, String step) {}
 
-    private record Unstored(String name, CallPart failure, String innerCounts, boolean isOfValue) {}
-
     private final IncomingJob job;
-    private final Queue<Unstored> unstored = new ConcurrentLinkedQueue<>();
     private final Set<CallException> given = ConcurrentHashMap.newKeySet();
 
     /** The latest errors, each with the innermost step that has thrown it. */
@@ -45,10 +34,6 @@ final class StepFailures {
 
     StepFailures(IncomingJob job) {
         this.job = job;
-    }
-
-    static boolean isRefusal(CallException error) {
-        return REFUSALS.contains(error.code());
     }
 
     /** Returns whether an error is an outcome of the work, and no end of the attempt. */
@@ -112,15 +97,9 @@ final class StepFailures {
         return isWrapper ? Objects.requireNonNullElse(thrown.getCause(), thrown) : thrown;
     }
 
-    /**
-     * Notes a failure for {@link #store}, and returns the error that each run gets for it.
-     *
-     * @param isOfValue whether the work is finished, and only its value was refused
-     */
-    CallException add(RunOperation step, Exception thrown, String innerCounts, boolean isOfValue) {
-        CallPart failure = new CallPart(MessageType.TEXT, bytesOf(unwrapped(thrown)));
-        unstored.add(new Unstored(StepNames.ofFailure(step.stored), failure, innerCounts, isOfValue));
-        return errorOf(failure);
+    /** Returns what is stored for a kept failure. */
+    static CallPart kept(Exception thrown) {
+        return new CallPart(MessageType.TEXT, bytesOf(unwrapped(thrown)));
     }
 
     private static byte[] bytesOf(Throwable thrown) {
@@ -144,45 +123,10 @@ final class StepFailures {
         return error;
     }
 
-    /** Stores the noted failures. One that does not fit is left out, with a warning. */
-    void store() {
-        for (Unstored next = unstored.peek(); next != null; next = unstored.peek()) {
-            try {
-                store(next.name(), next.failure(), next.innerCounts());
-            } catch (CallException e) {
-                if (!isRefusal(e)) {
-                    throw e;
-                }
-                StepLog.notStored(job, next.name(), e);
-            }
-            unstored.remove(next); // not sooner, or another thread would go on before it is stored
-        }
-    }
-
-    /** Stores the outcome of a step after the counts of its inner steps, so that no replay finds it without them. */
-    CallPart store(String name, CallPart outcome, String innerCounts) {
-        if (!innerCounts.isEmpty()) {
-            job.storeStep(
-                    StepNames.ofInnerCounts(name), MessageType.TEXT, innerCounts.getBytes(StandardCharsets.UTF_8));
-        }
-        return job.storeStep(name, outcome.type(), outcome.bytes());
-    }
-
-    /** Returns the error that ends a run. It is permanent if another attempt would get the same failure, or repeat finished work. */
+    /** Returns the error that ends a run. A kept failure is permanent, since another attempt would get it again. */
     Exception verdictOn(Exception thrown) {
-        Throwable cause = unwrapped(thrown);
-        if (asksForRetry(cause)) {
-            store();
-        }
-        if (cause instanceof CallException kept && given.contains(kept)) {
-            return isRefusal(kept) ? thrown : permanent(kept); // a queue knows its own refusals
-        }
-        Unstored lost =
-                unstored.stream().filter(Unstored::isOfValue).findFirst().orElse(null);
-        return lost == null || cause instanceof JobFailureException ? thrown : permanent(errorOf(lost.failure()));
-    }
-
-    private static JobFailureException permanent(CallException error) {
-        return JobFailureException.permanent(error.code(), String.valueOf(error.getMessage()));
+        return unwrapped(thrown) instanceof CallException kept && given.contains(kept)
+                ? JobFailureException.permanent(kept.code(), String.valueOf(kept.getMessage()))
+                : thrown;
     }
 }

@@ -84,13 +84,13 @@ final class StepLog {
                 name);
     }
 
-    static void notStored(IncomingJob job, String name, Exception refusal) {
+    static void lost(IncomingJob job, String name, Exception error) {
         log.log(
                 Level.WARNING,
-                "job {0} has done the work of \"{1}\", but cannot store it: {2}",
+                "job {0} has done the work of \"{1}\", but cannot go on from it: {2}",
                 JobLabel.of(job),
                 name,
-                refusal.getMessage());
+                error.getMessage());
     }
 
     static void unfinished(IncomingJob job, long seconds) {

@@ -39,6 +39,9 @@ public interface StepValue<T> {
         return new StepValue<>() {
             @Override
             public CallPart write(T value) {
+                if (StepFutures.isFuture(value)) {
+                    throw new MalformedException("value", "it is a future: wait for it inside the step, as with get()");
+                }
                 CallPart json = new CallPart(MessageType.JSON, JsonValues.encode(codec, value));
                 read(json); // a stored value that does not fit would also fail each retry
                 return json;

@@ -6,6 +6,9 @@ import io.unibus.protocol.MalformedException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The request for the space of a new file.
@@ -27,6 +30,8 @@ public record FileReservation(long size, int chunks, Optional<Duration> keep) {
 
     /** The words by which a refusal for lack of space tells a client that waiting is in vain. Released clients look for them, so they must not change. */
     public static final String NEVER_FITS = "the file alone exceeds this limit";
+
+    private static final Pattern TAKEN = Pattern.compile("of which (\\d{1,18}) are taken");
 
     /** @throws MalformedException when a value is out of range */
     public FileReservation {
@@ -66,5 +71,11 @@ public record FileReservation(long size, int chunks, Optional<Duration> keep) {
     /** Returns whether the detail of a node's refusal says that no free space would let the file in. */
     public static boolean isRefusedForGood(String detail) {
         return detail.contains(NEVER_FITS);
+    }
+
+    /** Returns the bytes that other files take of a limit, as the detail of a node's refusal states them. */
+    public static OptionalLong takenBytesIn(String detail) {
+        Matcher taken = TAKEN.matcher(detail);
+        return taken.find() ? OptionalLong.of(Long.parseLong(taken.group(1))) : OptionalLong.empty();
     }
 }

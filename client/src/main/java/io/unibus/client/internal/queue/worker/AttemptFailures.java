@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.worker;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.run.JsonValues;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.protocol.MalformedException;
@@ -47,7 +48,7 @@ final class AttemptFailures {
             return failure(refusal.get().code(), refusal.get().getMessage(), Optional.empty());
         }
         boolean wouldRecur =
-                threw.thrown() instanceof MalformedException || threw.code().equals(CallException.TOO_LARGE);
+                (threw.thrown() instanceof MalformedException && !JsonValues.isUnreadable(threw.thrown())) || threw.code().equals(CallException.TOO_LARGE);
         return wouldRecur ? failure(threw.code(), threw.text(), Optional.empty()) : retried(threw.code(), threw.text());
     }
 

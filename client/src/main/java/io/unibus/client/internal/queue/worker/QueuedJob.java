@@ -121,6 +121,8 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
                         job,
                         offer.hasErrorDetails(),
                         log.host().reports()::jobFailed)
+                .filter(outcome -> !(outcome instanceof HandlerRun.Threw threw
+                        && stores.unread().passOn(attempt, threw.thrown())))
                 .map(outcome -> outcome instanceof HandlerRun.Threw threw
                         ? job.steps.stepOf(threw.thrown()).map(threw::inStep).orElse(threw)
                         : outcome);
@@ -202,6 +204,19 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
     }
 
     @Override
+    public <T> T json(JsonCodec<T> codec) {
+        return steps.withCodec(() -> IncomingJob.super.json(codec));
+    }
+
+    @Override
+    public <T> void replyJson(JsonCodec<T> codec, T value) {
+        steps.withCodec(() -> {
+            IncomingJob.super.replyJson(codec, value);
+            return true;
+        });
+    }
+
+    @Override
     public Map<String, String> headers() {
         return record.headers();
     }
@@ -260,7 +275,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
 
     @Override
     public Optional<CallPart> findStep(String name) {
-        return findValue(name).map(this::partOf);
+        return findValue(name).map(value -> partOf(name, value));
     }
 
     Optional<QueueContent> findValue(String name) {
@@ -271,11 +286,11 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
                         .orElseThrow(() -> waits.notShown("a step")));
     }
 
-    private CallPart partOf(QueueContent value) {
+    private CallPart partOf(String step, QueueContent value) {
         return new CallPart(
                 value.type(),
                 value.file().isPresent()
-                        ? files().download(value)
+                        ? files().download(step, value)
                         : contentOf(value).bytes());
     }
 
@@ -295,7 +310,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
     @Override
     public CallPart storeStep(String name, MessageType type, byte[] bytes) {
         if (!StepFiles.needsFile(bytes.length)) {
-            return partOf(store(name, new QueueContent(type, bytes.clone())));
+            return partOf(name, store(name, new QueueContent(type, bytes.clone())));
         }
         return storeContent(name, JobContent.of(type, bytes))
                 ? new CallPart(type, bytes.clone())
@@ -309,7 +324,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
             return false;
         }
         QueueContent own = StepFiles.needsFile(value.size())
-                ? files().upload(value)
+                ? files().upload(step, value)
                 : new QueueContent(value.type(), value.bytes());
         try {
             QueueContent stored = store(step, own);

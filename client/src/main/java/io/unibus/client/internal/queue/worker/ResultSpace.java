@@ -25,7 +25,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Stores the results and large steps of one service. A large result waits for space, and displaces old ones if the offer allows that. Thread-safe. */
+/** Stores the results and large steps of one service. Their files wait for space, and a result displaces old ones if the offer allows that. Thread-safe. */
 final class ResultSpace {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
@@ -33,6 +33,9 @@ final class ResultSpace {
     private static final long LEAST_AGE_MILLIS = 10_000;
 
     private static final long LIST_INTERVAL = Duration.ofSeconds(5).toNanos();
+
+    /** The time for which a step waits for space that may become free. The files of an ended job take about seven minutes. */
+    private static final long STEP_PATIENCE = Duration.ofMinutes(10).toNanos();
 
     /** Bounds the memory of uploads. A result that waits for space holds no permit. */
     private static final int MAX_UPLOADS = 8;
@@ -45,6 +48,7 @@ final class ResultSpace {
     private final LiveLedger live;
     private final ServiceOffer offer;
     private final ChildSpace children;
+    private final SpaceOutlook outlook;
     private final Semaphore uploads = new Semaphore(MAX_UPLOADS, true);
 
     /** The jobs whose results may give way, oldest first. */
@@ -59,6 +63,7 @@ final class ResultSpace {
         this.log = log;
         this.live = log.live();
         this.offer = offer;
+        this.outlook = new SpaceOutlook(log);
     }
 
     /** @param pause waits for a time, and throws when the attempt has ended */
@@ -85,23 +90,62 @@ final class ResultSpace {
                 attempt.job.source().submitter());
         try (Upload upload = new Upload(attempt, pause)) {
             upload.awaitTurn();
-            HeldFiles.SpaceWait whenFull = waitsForSpace ? upload : NO_WAIT;
+            HeldFiles.SpaceWait whenFull = waitsForSpace ? refusal -> awaitSpaceForResult(upload, refusal) : NO_WAIT;
             return QueueFiles.referenceTo(
                     log.host().files().holdResult(name.text(), content, whenFull), content.type(), content.size());
         }
     }
 
-    /** Stores the value of a step as a file. It does not wait for space, since open jobs may hold all of it. */
-    QueueContent storeStep(QueueAttempt attempt, JobContent value) {
-        String name = "step of " + offer.name() + " job " + attempt.job.id();
-        try (Upload upload = new Upload(attempt, time -> {})) {
-            upload.awaitTurn();
-            return QueueFiles.referenceTo(
-                    log.host().files().holdResult(name, value, NO_WAIT), value.type(), value.size());
+    private void awaitSpaceForResult(Upload upload, ProblemException refusal) {
+        if (FileReservation.isRefusedForGood(refusal.detail())) {
+            throw upload.attempt.space.refuse(refusal.code(), "the result cannot be stored. " + refusal.detail());
+        }
+        if (!offer.dropsOldResults() || !dropOldest()) {
+            upload.awaitSpace("its result", refusal, "delete files that `unibus file list --all` shows, or raise the limit");
         }
     }
 
-    private final class Upload implements HeldFiles.SpaceWait, AutoCloseable {
+    /** Stores the value of a step as a file, or throws the node's refusal. */
+    QueueContent storeStep(QueueAttempt attempt, JobContent value, Consumer<Duration> pause) {
+        String name = "step of " + offer.name() + " job " + attempt.job.id();
+        try (Upload upload = new Upload(attempt, pause)) {
+            upload.awaitTurn();
+            return QueueFiles.referenceTo(
+                    log.host().files().holdResult(name, value, new StepWait(upload)), value.type(), value.size());
+        }
+    }
+
+    /** Waits only for space that becomes free by itself, since open jobs may hold all of it, and may need this slot to end. */
+    private final class StepWait implements HeldFiles.SpaceWait {
+        private final Upload upload;
+        private long deadline = live.clock().now() + STEP_PATIENCE;
+        private boolean isLastTry;
+
+        StepWait(Upload upload) {
+            this.upload = upload;
+        }
+
+        @Override
+        public void after(ProblemException refusal) {
+            if (FileReservation.isRefusedForGood(refusal.detail())) {
+                throw refusal;
+            }
+            SpaceOutlook.Prospect prospect = outlook.after(refusal, upload.attempt.job.id());
+            if (prospect == SpaceOutlook.Prospect.CERTAIN) {
+                deadline = live.clock().now() + STEP_PATIENCE;
+            }
+            boolean isFutile = prospect == SpaceOutlook.Prospect.NONE || live.clock().now() > deadline;
+            if (isFutile && isLastTry) {
+                throw refusal;
+            }
+            isLastTry = isFutile; // the space may have become free since the refusal
+            if (!isFutile) {
+                upload.awaitSpace("a step", refusal, "the files of ended jobs are freed within minutes");
+            }
+        }
+    }
+
+    private final class Upload implements AutoCloseable {
         private final QueueAttempt attempt;
         private final Consumer<Duration> pause;
         private boolean hasTurn;
@@ -122,19 +166,12 @@ final class ResultSpace {
             }
         }
 
-        @Override
-        public void after(ProblemException refusal) {
-            if (FileReservation.isRefusedForGood(refusal.detail())) {
-                throw attempt.space.refuse(refusal.code(), "the result cannot be stored. " + refusal.detail());
-            }
-            if (offer.dropsOldResults() && dropOldest()) {
-                return;
-            }
+        /** Pauses without its turn, and shows why. */
+        void awaitSpace(String what, ProblemException refusal, String advice) {
             if (!hasWaited) {
                 hasWaited = true;
-                attempt.space.beginWait("its result (" + refusal.code()
-                        + "): delete files that `unibus file list --all` shows, or raise the limit");
-                ClientLog.warn("job {0} waits for space for its result. {1}", attempt.label, refusal.detail());
+                attempt.space.beginWait(what + " (" + refusal.code() + "): " + advice);
+                ClientLog.warn("job {0} waits for space for {1}. {2}", attempt.label, what, refusal.detail());
             }
             hasTurn = false;
             uploads.release();

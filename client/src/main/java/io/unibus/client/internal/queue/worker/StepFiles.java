@@ -7,6 +7,8 @@ import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobContent;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.protocol.internal.file.FileReservation;
 import io.unibus.protocol.message.JobLimits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -31,29 +33,36 @@ final class StepFiles {
         return size > JobLimits.MAX_CONTENT_BYTES;
     }
 
-    /** Returns the reference to a new file, or throws {@code too-large}. */
-    QueueContent upload(JobContent value) {
+    /** Returns the reference to a new file. It throws {@code too-large} for a value that can never fit, and otherwise the node's code. */
+    QueueContent upload(String step, JobContent value) {
+        String subject = "the step '" + step + "' has " + value.size() + " bytes";
         if (value.size() > QueueLimits.MAX_STEP_BYTES) {
-            throw tooLarge(value, QueueLimits.MAX_STEP_BYTES + ": store it as a file, and use its id");
+            throw new CallException(
+                    CallException.TOO_LARGE,
+                    subject + ", more than " + QueueLimits.MAX_STEP_BYTES + ": store it as a file, and use its id");
         }
         try {
-            return transfer(() -> space.storeStep(attempt, value), log.files()::discard);
+            return transfer(() -> space.storeStep(attempt, value, waits::pause), log.files()::discard);
         } catch (ProblemException e) {
-            throw tooLarge(
-                    value, JobLimits.MAX_CONTENT_BYTES + ", and its file is refused (" + e.code() + "). " + e.detail());
+            String text = subject + ", and its file is refused. " + e.detail();
+            throw FileReservation.isRefusedForGood(e.detail())
+                    ? new CallException(CallException.TOO_LARGE, text)
+                    : new CallException(e.code(), text + " Keep the steps of open jobs, which cannot go on without them.");
         }
     }
 
-    private static CallException tooLarge(JobContent value, String limit) {
-        return new CallException(
-                CallException.TOO_LARGE, "the step has " + value.size() + " bytes, more than " + limit);
-    }
-
-    byte[] download(QueueContent reference) {
+    /** Returns the value of a step. A file that is gone fails the job for good, since the work must not run again. */
+    byte[] download(String step, QueueContent reference) {
+        String subject = "the file of the step '" + step + "'";
         try {
             return transfer(log.files().contentOf(reference, BoundedWaits.FOR_EVER)::bytes, bytes -> {});
         } catch (ProblemException e) {
-            throw e.hasCode("file-not-found") ? waits.notShown("the file of a step") : e;
+            if (!e.hasCode("file-not-found")) {
+                throw new CallException(e.code(), subject + " cannot be read. " + e.detail());
+            }
+            throw waits.query(held -> JobFailureException.permanent( // the files of a job that has ended meanwhile are gone too
+                    QueueAttempt.CONTENT_MISSING,
+                    subject + " was deleted or lost, so this job cannot go on: submit a new one, which repeats all steps"));
         }
     }
 

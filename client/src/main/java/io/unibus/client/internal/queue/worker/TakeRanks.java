@@ -31,6 +31,9 @@ final class TakeRanks {
     /** The time from the last job to its take. By it, a worker that writes nothing learns of a slower line. */
     private long lastWait;
 
+    /** The time until which this worker lets all others go first. */
+    private long lastUntil = Long.MIN_VALUE;
+
     TakeRanks(WriterId self, LeaseClock clock) {
         this.self = self;
         this.clock = clock;
@@ -47,6 +50,11 @@ final class TakeRanks {
         }
     }
 
+    /** Lets each other worker with a free slot take first, for a time. */
+    void goLastFor(Duration time) {
+        lastUntil = Math.max(lastUntil, clock.now() + time.toNanos());
+    }
+
     void stopWaiting() {
         waitingSince = LeaseClock.NEVER;
     }
@@ -60,10 +68,11 @@ final class TakeRanks {
         List<WriterId> ahead = new ArrayList<>();
         int slotsAhead = 0;
         boolean isBeforeSelf = true;
+        boolean goesLast = clock.now() < lastUntil;
         for (Map.Entry<WriterId, Integer> other : free.entrySet()) {
             if (other.getKey().equals(self)) {
                 isBeforeSelf = false;
-            } else if (other.getValue() > ownSlots || (other.getValue() == ownSlots && isBeforeSelf)) {
+            } else if (goesLast || other.getValue() > ownSlots || (other.getValue() == ownSlots && isBeforeSelf)) {
                 ahead.add(other.getKey());
                 slotsAhead += other.getValue();
             }
@@ -72,7 +81,8 @@ final class TakeRanks {
             return true;
         }
         waitingSince = Math.min(waitingSince, clock.now());
-        boolean isTurn = clock.isDue(waitingSince + waitBehind(ahead.size(), Math.max(batchNanos, lastWait)));
+        long wait = waitBehind(ahead.size(), Math.max(batchNanos, lastWait));
+        boolean isTurn = clock.isDue(waitingSince + (goesLast ? 3 * wait : wait)); // the others may be waiting for this one
         if (isTurn) {
             ahead.forEach(free::remove);
         }

@@ -7,6 +7,7 @@ record WorkerStores(
         StepSpace steps,
         ChildSpace children,
         ResultSpace results,
+        UnreadJobs unread,
         QueueOutput output,
         NoteCache notes,
         IdleRuns idle,
