@@ -44,17 +44,6 @@ class FakeStepErrorsTest(Test):
         FakeJob("").run_sync(handler)
         work.assert_called_once()
 
-    def test_handler_does_without_a_refused_value_in_each_run(self) -> None:
-        def handler(job: sync.IncomingJob) -> None:
-            with self.fails("too-large"):
-                job.step("large", work)
-            job.sleep("nap", 1)
-
-        work = Mock(return_value=bytes(17 << 20))
-        with self.assertLogs("unibus"):
-            FakeJob("").run_sync(handler)
-        work.assert_called_once()
-
     @asynchronous
     async def test_long_step_beside_a_sleep_runs_once(self) -> None:
         async def handler(job: unibus.IncomingJob) -> None:
@@ -72,19 +61,6 @@ class FakeStepErrorsTest(Test):
                 await job.step("first", lambda: asyncio.to_thread(lambda: next(iter(""))))
 
         await FakeJob("").run(handler)
-
-    def test_handler_does_without_an_invalid_value_in_each_run(self) -> None:
-        def handler(job: sync.IncomingJob) -> None:
-            with self.fails("invalid-value"):
-                job.step("notify", work)
-            job.sleep("nap", 1)
-            job.step("ship", lambda: "shipped")
-
-        work, fake = Mock(return_value=object()), FakeJob("")
-        with self.assertLogs("unibus"):
-            fake.run_sync(handler)
-        work.assert_called_once()
-        self.assertEqual(fake.steps["ship"], "shipped")
 
     @asynchronous
     async def test_wait_is_delayed_by_a_busy_task_and_not_by_those_that_await_it(self) -> None:

@@ -5,6 +5,7 @@ import './rooms.js';
 import './queues.js';
 import './step-errors.js';
 import './stored-errors.js';
+import './step-values.js';
 import './steps.js';
 import './flows.js';
 import './questions.js';

@@ -29,20 +29,6 @@ test('a step keeps a failure that has no text', async (t) => {
   assert.equal(charge.mock.callCount(), 1);
 });
 
-test('a handler can do without a large or invalid value in each run', async (t) => {
-  t.mock.method(console, 'warn', () => {});
-  const [large, invalid] = [t.mock.fn(() => new Uint8Array(17 << 20)), t.mock.fn(() => new Date())];
-  const ship = t.mock.fn(() => 'shipped');
-  await new FakeJob('').run(async ({ step, sleep }) => {
-    await assert.rejects(step('large', large), { code: 'too-large' });
-    await assert.rejects(step('invalid', invalid), { code: 'invalid-value' });
-    await sleep('nap', 1);
-    await step('ship', ship);
-  });
-
-  assert.deepEqual([large.mock.callCount(), invalid.mock.callCount(), ship.mock.callCount()], [1, 1, 1]);
-});
-
 test('a late step is logged, and neither an undo nor a step beside the wait is', async (t) => {
   const warn = t.mock.method(console, 'warn', () => {});
   await new FakeJob('').run(async ({ step, sleep }) => {

@@ -679,17 +679,17 @@ final class BranchPromisesTest {
     }
 
     @Test
-    void refusedValueIsKeptWhenAnotherBranchParksTheJob() {
+    void refusedValueEndsTheJobAlthoughAnotherBranchWaits() {
         JobHandle job = start(run -> {
             FutureTask<String> nap = fork(sleeping(run, "nap", MINUTE));
             try {
                 run.step("render", () -> effect("render", MOMENT).call().repeat(3_000_000));
-            } catch (CallException e) {
+            } catch (JobFailureException e) {
                 run.reply(e.code() + " " + get(nap, LONG));
             }
         });
 
-        assertThat(job.await(LONG).text()).isEqualTo("too-large nap");
+        QueueScene.assertFails("too-large", job);
         assertThat(effects).hasSize(1);
     }
 

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobDetails;
-import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.JsonCodec;
@@ -41,54 +40,9 @@ final class StepErrorsTest {
         scene.close();
     }
 
-    private String tooLargeAtFirst() {
-        return "x".repeat(runs.incrementAndGet() == 1 ? (16 << 20) + 1 : 1);
-    }
-
     private String unwritableAtFirst(IncomingJob job) throws Exception {
         return job.jsonStep("notify", NUMBER, () -> runs.incrementAndGet() == 1 ? Double.NaN : 1.5)
                 .toString();
-    }
-
-    @Test
-    void handlerDoesWithoutARefusedValueInEachRun() {
-        scene.work(scene.world.bob, job -> {
-            job.reply(assertThrows(CallException.class, () -> job.step("large", this::tooLargeAtFirst))
-                    .code());
-            job.sleep("nap", MOMENT);
-        });
-
-        assertThat(scene.submit(JOB).await(LONG).text()).isEqualTo("too-large");
-        assertThat(runs).hasValue(1);
-    }
-
-    @Test
-    void hiddenRefusalFailsTheJobAndOnlyARetryRunsTheStep() {
-        scene.work(scene.world.bob, job -> {
-            try {
-                job.reply(job.step("large", this::tooLargeAtFirst));
-            } catch (CallException e) {
-                throw new IOException("no output", e);
-            }
-        });
-        JobHandle job = scene.submit(JOB);
-
-        assertFails("too-large", job);
-        assertThat(job.retry()).isTrue();
-        assertThat(job.await(LONG).text()).isEqualTo("x");
-    }
-
-    @Test
-    void handlerDoesWithoutAnInvalidValueInEachRun() {
-        scene.work(scene.world.bob, job -> {
-            String code = assertThrows(JobFailureException.class, () -> unwritableAtFirst(job))
-                    .code();
-            job.sleep("nap", MOMENT);
-            job.reply(code + " " + job.step("ship", () -> "shipped"));
-        });
-
-        assertThat(scene.submit(JOB).await(LONG).text()).isEqualTo("invalid-value shipped");
-        assertThat(runs).hasValue(1);
     }
 
     @Test
@@ -118,18 +72,6 @@ final class StepErrorsTest {
         assertThat(result.type()).isEqualTo(MessageType.JSON);
         assertThat(result.json(NUMBER)).isEqualTo(24.0);
         assertThat(runs).hasValue(3);
-    }
-
-    @Test
-    void inputThatDoesNotFitFailsItsJobAtOnce() {
-        scene.work(scene.world.bob, job -> job.replyJson(NUMBER, job.json(NUMBER) + runs.incrementAndGet()));
-        JobHandle job = scene.submit(JOB.text("twenty"));
-
-        assertFails("invalid-input", job);
-        assertThat(job.details().errors())
-                .singleElement()
-                .satisfies(error ->
-                        assertThat(error.text()).contains("the codec cannot read the value", "NumberFormatException"));
     }
 
     @Test

@@ -35,6 +35,7 @@ final class PythonSdkIT {
             "test_socket",
             "test_steps",
             "test_step_errors",
+            "test_step_values",
             "test_stops",
             "test_stored_errors",
             "test_sync",

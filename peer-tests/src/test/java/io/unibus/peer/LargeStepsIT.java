@@ -1,9 +1,9 @@
 package io.unibus.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceOffer;
@@ -46,9 +46,14 @@ final class LargeStepsIT {
                 .identity(Identity.generate(new SecureRandom()))
                 .stateless()
                 .connect();
-        room = client.createRoom(
+        room = createQueue();
+    }
+
+    private BusRoom createQueue() {
+        BusRoom queue = client.createRoom(
                 Optional.empty(), RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 8 << 20)));
-        room.jobs().work(ServiceOffer.named("render").parkAtOnce(true), this::render);
+        queue.jobs().work(ServiceOffer.named("render").parkAtOnce(true), this::render);
+        return queue;
     }
 
     @AfterEach
@@ -57,7 +62,7 @@ final class LargeStepsIT {
         node.close();
     }
 
-    /** Replies with the length of its step, or with the code of the refusal. It is replayed after the signal. */
+    /** Replies with the length of its step, and tries in vain to go on from an error. It is replayed after the signal. */
     private void render(IncomingJob job) throws Exception {
         try {
             String value = job.step("page", () -> {
@@ -65,15 +70,24 @@ final class LargeStepsIT {
                 return "x".repeat(Integer.parseInt(job.text()));
             });
             job.reply(String.valueOf(value.length()));
-        } catch (CallException e) {
-            job.reply(e.code());
+        } catch (RuntimeException e) {
+            job.reply("no page");
+            return;
         }
         job.waitForSignal(SignalWait.named("go"));
     }
 
+    private JobHandle submit(int size, int attempts) {
+        return room.jobs()
+                .submit(JobRequest.to("render").text(String.valueOf(size)).attempts(attempts));
+    }
+
+    private static void assertFails(String code, JobHandle job) {
+        assertThatThrownBy(() -> job.await(HangLimit.DURATION)).hasFieldOrPropertyWithValue("code", code);
+    }
+
     private JobHandle parked(int size) {
-        JobHandle job = room.jobs()
-                .submit(JobRequest.to("render").text(String.valueOf(size)).attempts(1));
+        JobHandle job = submit(size, 2);
         Polling.everyMillis(20).await("the job waits", () -> job.details().phase() == JobPhase.DELAYED);
         return job;
     }
@@ -86,7 +100,7 @@ final class LargeStepsIT {
     @Test
     void onlyAValueBeyondARecordBecomesAFileWhichAReplayReads() {
         assertThat(resultOf(parked(JobRequest.MAX_BYTES))).isEqualTo(String.valueOf(JobRequest.MAX_BYTES));
-        assertThat(resultOf(parked(LARGEST + 1))).isEqualTo("too-large");
+        assertFails("too-large", submit(LARGEST + 1, 2));
         assertThat(room.files().listAll()).isEmpty();
 
         JobHandle largest = parked(LARGEST);
@@ -97,25 +111,65 @@ final class LargeStepsIT {
         assertThat(runs).hasValue(3);
     }
 
+    private static void awaitWaitForSpace(JobHandle job) {
+        Polling.everyMillis(20)
+                .await(
+                        "the job says why it waits",
+                        () -> job.details().progress().orElse("").contains("a step (files-full)"));
+    }
+
+    private static void deleteFiles(BusRoom holder) {
+        holder.files().listAll().forEach(file -> holder.files().delete(file.id()));
+    }
+
     @Test
-    void refusalForLackOfSpaceStaysWhenThereIsSpaceAgain() {
-        JobHandle first = parked(LARGEST);
-        JobHandle refused = parked(LARGEST);
-        assertThat(resultOf(first)).isEqualTo(String.valueOf(LARGEST));
+    void stepWaitsWhileAnEndedJobHoldsItsSpace() {
+        assertThat(resultOf(parked(LARGEST))).isEqualTo(String.valueOf(LARGEST));
+        JobHandle waiting = submit(LARGEST, 1);
 
-        room.files().listAll().forEach(file -> room.files().delete(file.id()));
+        awaitWaitForSpace(waiting);
+        deleteFiles(room);
 
-        assertThat(resultOf(refused)).isEqualTo("too-large");
+        assertThat(resultOf(waiting)).isEqualTo(String.valueOf(LARGEST));
         assertThat(runs).hasValue(2);
     }
 
     @Test
-    void stepWhoseFileIsGoneDoesNotRunAgain() {
+    void stepWaitsWhileAnotherQueueHoldsItsSpace() {
+        BusRoom other = room;
+        assertThat(resultOf(parked(LARGEST))).isEqualTo(String.valueOf(LARGEST));
+        room = createQueue();
+        JobHandle waiting = submit(LARGEST, 1);
+
+        awaitWaitForSpace(waiting);
+        deleteFiles(other);
+
+        assertThat(resultOf(waiting)).isEqualTo(String.valueOf(LARGEST));
+        assertThat(runs).hasValue(2);
+    }
+
+    @Test
+    void stepFailsOnlyItsAttemptWhileAWaitingJobHoldsItsSpace() {
+        parked(LARGEST);
+        JobHandle refused = submit(LARGEST, 2);
+
+        assertFails("files-full", refused);
+
+        assertThat(refused.details().errors()).hasSize(2);
+    }
+
+    @Test
+    void stepWhoseFileIsGoneEndsItsJobAndDoesNotRunAgain() {
         JobHandle job = parked(JobRequest.MAX_BYTES + 1);
 
-        room.files().delete(job.stepValue("page").orElseThrow().fileId().orElseThrow());
+        deleteFiles(room);
+        job.signal("go", "");
 
-        assertThat(resultOf(job)).isEqualTo("content-missing");
+        assertFails("content-missing", job);
+        assertThat(job.details().errors())
+                .singleElement()
+                .satisfies(error ->
+                        assertThat(error.text()).contains("'page' was deleted").doesNotContain("retry"));
         assertThat(runs).hasValue(1);
     }
 }

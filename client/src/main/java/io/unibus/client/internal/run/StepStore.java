@@ -1,6 +1,5 @@
 package io.unibus.client.internal.run;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.call.CallPart;
@@ -76,7 +75,6 @@ final class StepStore {
         return job.storeStep(name, outcome.type(), outcome.bytes());
     }
 
-    @CanIgnoreReturnValue
     private <T> T pastEveryCatch(String step, Supplier<T> access) {
         try {
             return access.get();
