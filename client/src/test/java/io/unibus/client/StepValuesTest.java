@@ -101,8 +101,8 @@ final class StepValuesTest {
     void valueThatIsTooLargeEndsTheJobAndOnlyARetryRunsTheStep() {
         scene.work(
                 scene.world.bob,
-                orInvoice(job -> job.reply(
-                        job.step("card", () -> "" + charge("x".repeat(effects.isEmpty() ? (16 << 20) + 1 : 1))))));
+                orInvoice(job -> job.reply(job.step(
+                        "card", () -> "" + charge("x".repeat(effects.isEmpty() ? (16 << 20) + 1 : 1))))));
         JobHandle job = scene.submit(JOB);
 
         assertFails("too-large", job);
@@ -126,9 +126,11 @@ final class StepValuesTest {
     void stepWhoseWorkHasCaughtARefusalStoresNothing() {
         scene.work(
                 scene.world.bob,
-                job -> job.step("order", () -> assertThrows(
-                                JobFailureException.class, () -> job.jsonStep("card", OLD, () -> charge("r1")))
-                        .code()));
+                job -> job.step(
+                        "order",
+                        () -> assertThrows(
+                                        JobFailureException.class, () -> job.jsonStep("card", OLD, () -> charge("r1")))
+                                .code()));
         JobHandle job = scene.submit(JOB);
 
         assertFails("invalid-value", job);

@@ -197,7 +197,8 @@ public final class AttemptSocket implements Closeable {
         AttemptMessage end = AttemptMessage.readFrom(connection);
         return switch (end.kind()) {
             case STORE_STEP -> end.value();
-            case FAIL -> throw steps.fail(JobFailureException.permanent(end.name(), end.text())); // its output is too large
+            case FAIL ->
+                throw steps.fail(JobFailureException.permanent(end.name(), end.text())); // its output is too large
             default -> throw new CallException(end.name(), "the command of the step has failed");
         };
     }

@@ -115,7 +115,8 @@ final class QueueBackendsIT {
 
     @Test
     void stepThatIsTooLargeFailsPermanently() {
-        JobHandle job = jobs.submit(script("huge", "unibus job step --keep-failure a -- head -c 16777217 /dev/zero || true"));
+        JobHandle job =
+                jobs.submit(script("huge", "unibus job step --keep-failure a -- head -c 16777217 /dev/zero || true"));
 
         assertFails(job, "too-large");
         assertThat(job.details().errors()).hasSize(1);

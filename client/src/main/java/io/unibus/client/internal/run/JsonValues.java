@@ -25,12 +25,14 @@ public final class JsonValues {
 
     /** Takes no bytes as null, since a handler without a result and TypeScript's {@code undefined} store none. */
     public static <T> T decode(JsonCodec<T> codec, byte[] json) {
-        return apply(() -> codec.decode(json.length == 0 ? "null".getBytes(StandardCharsets.UTF_8) : json), CANNOT_READ);
+        return apply(
+                () -> codec.decode(json.length == 0 ? "null".getBytes(StandardCharsets.UTF_8) : json), CANNOT_READ);
     }
 
     /** Returns whether an error says that a codec cannot read a value. A worker with other code may be able to. */
     public static boolean isUnreadable(@Nullable Throwable error) {
-        return error instanceof MalformedException refusal && refusal.getMessage().contains(CANNOT_READ);
+        return error instanceof MalformedException refusal
+                && refusal.getMessage().contains(CANNOT_READ);
     }
 
     /** Returns the error of a job, with a refusal as its cause. */

@@ -47,8 +47,8 @@ final class AttemptFailures {
         if (refusal.isPresent()) {
             return failure(refusal.get().code(), refusal.get().getMessage(), Optional.empty());
         }
-        boolean wouldRecur =
-                (threw.thrown() instanceof MalformedException && !JsonValues.isUnreadable(threw.thrown())) || threw.code().equals(CallException.TOO_LARGE);
+        boolean wouldRecur = (threw.thrown() instanceof MalformedException && !JsonValues.isUnreadable(threw.thrown()))
+                || threw.code().equals(CallException.TOO_LARGE);
         return wouldRecur ? failure(threw.code(), threw.text(), Optional.empty()) : retried(threw.code(), threw.text());
     }
 

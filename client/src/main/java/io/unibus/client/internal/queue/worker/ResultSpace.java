@@ -101,7 +101,8 @@ final class ResultSpace {
             throw upload.attempt.space.refuse(refusal.code(), "the result cannot be stored. " + refusal.detail());
         }
         if (!offer.dropsOldResults() || !dropOldest()) {
-            upload.awaitSpace("its result", refusal, "delete files that `unibus file list --all` shows, or raise the limit");
+            upload.awaitSpace(
+                    "its result", refusal, "delete files that `unibus file list --all` shows, or raise the limit");
         }
     }
 
@@ -134,7 +135,8 @@ final class ResultSpace {
             if (prospect == SpaceOutlook.Prospect.CERTAIN) {
                 deadline = live.clock().now() + STEP_PATIENCE;
             }
-            boolean isFutile = prospect == SpaceOutlook.Prospect.NONE || live.clock().now() > deadline;
+            boolean isFutile =
+                    prospect == SpaceOutlook.Prospect.NONE || live.clock().now() > deadline;
             if (isFutile && isLastTry) {
                 throw refusal;
             }

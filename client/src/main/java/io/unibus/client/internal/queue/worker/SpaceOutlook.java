@@ -76,7 +76,8 @@ final class SpaceOutlook {
                 files.stream().anyMatch(file -> file.kind() == StoredFile.Kind.UNFINISHED),
                 running,
                 files.stream()
-                        .mapToLong(file -> (file.size() / FileReservation.PLAIN_BYTES + 2) * FileReservation.CHUNK_BYTES)
+                        .mapToLong(
+                                file -> (file.size() / FileReservation.PLAIN_BYTES + 2) * FileReservation.CHUNK_BYTES)
                         .sum());
         last = Optional.of(survey);
         return survey;

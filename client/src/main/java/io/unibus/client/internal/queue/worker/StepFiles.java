@@ -47,7 +47,8 @@ final class StepFiles {
             String text = subject + ", and its file is refused. " + e.detail();
             throw FileReservation.isRefusedForGood(e.detail())
                     ? new CallException(CallException.TOO_LARGE, text)
-                    : new CallException(e.code(), text + " Keep the steps of open jobs, which cannot go on without them.");
+                    : new CallException(
+                            e.code(), text + " Keep the steps of open jobs, which cannot go on without them.");
         }
     }
 
@@ -60,9 +61,11 @@ final class StepFiles {
             if (!e.hasCode("file-not-found")) {
                 throw new CallException(e.code(), subject + " cannot be read. " + e.detail());
             }
-            throw waits.query(held -> JobFailureException.permanent( // the files of a job that has ended meanwhile are gone too
-                    QueueAttempt.CONTENT_MISSING,
-                    subject + " was deleted or lost, so this job cannot go on: submit a new one, which repeats all steps"));
+            throw waits.query(
+                    held -> JobFailureException.permanent( // the files of a job that has ended meanwhile are gone too
+                            QueueAttempt.CONTENT_MISSING,
+                            subject
+                                    + " was deleted or lost, so this job cannot go on: submit a new one, which repeats all steps"));
         }
     }
 

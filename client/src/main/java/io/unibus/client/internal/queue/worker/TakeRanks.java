@@ -82,7 +82,8 @@ final class TakeRanks {
         }
         waitingSince = Math.min(waitingSince, clock.now());
         long wait = waitBehind(ahead.size(), Math.max(batchNanos, lastWait));
-        boolean isTurn = clock.isDue(waitingSince + (goesLast ? 3 * wait : wait)); // the others may be waiting for this one
+        boolean isTurn =
+                clock.isDue(waitingSince + (goesLast ? 3 * wait : wait)); // the others may be waiting for this one
         if (isTurn) {
             ahead.forEach(free::remove);
         }

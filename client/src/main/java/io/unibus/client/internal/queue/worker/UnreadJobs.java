@@ -49,7 +49,8 @@ final class UnreadJobs {
             return false;
         }
         long now = log.host().runtime().millis();
-        List<Long> failures = attempt.held().map(job -> recentFailures(job, now)).orElse(List.of());
+        List<Long> failures =
+                attempt.held().map(job -> recentFailures(job, now)).orElse(List.of());
         if (failures.isEmpty() || !isSpared(attempt) || failures.size() >= workers()) {
             remember(attempt.job.id());
             return false;
@@ -60,7 +61,8 @@ final class UnreadJobs {
             ranks.goLastFor(Duration.ofMillis(pause).plusSeconds(5));
         }
         attempt.leave(
-                "this worker cannot read the job", new QueueRecord.Release(attempt.job.id(), attempt.token, now + pause));
+                "this worker cannot read the job",
+                new QueueRecord.Release(attempt.job.id(), attempt.token, now + pause));
         return true;
     }
 
@@ -98,7 +100,8 @@ final class UnreadJobs {
                 + log.host().calls().known().stream()
                         .filter(instance -> !instance.isMine())
                         .filter(instance -> instance.services().stream()
-                                .anyMatch(offer -> offer.takesJobs() && offer.name().equals(service)))
+                                .anyMatch(offer ->
+                                        offer.takesJobs() && offer.name().equals(service)))
                         .count();
     }
 }
