@@ -40,7 +40,8 @@ export async function storeValue<T>(run: StepRun, step: RunOperation, value: unk
   try {
     const body = snapshotBody(encodeStep(step.name, value, type !== undefined));
     // A stored value that does not fit would also fail each retry.
-    if (type) await read(step.name, decode({ type: typeof body === 'string' ? 'text/plain' : '', ...encodeBody(body) }), type, PermanentError);
+    if (type)
+      await read(step.name, decode({ type: typeof body === 'string' ? 'text/plain' : '', ...encodeBody(body) }), type, PermanentError);
     return await read(step.name, await store(run, step, step.stored, body), type, CallError);
   } catch (error) {
     throw lose(run, step, error);
@@ -71,7 +72,9 @@ async function read<T>(name: string, content: Content, type: Schema<T> | undefin
   try {
     return type ? await check(type, decodeStep(content), what) : decodeStep<T>(content);
   } catch (cause) {
-    throw new Refusal('invalid-value', cause instanceof PermanentError ? cause.message : `${what} is invalid: ${classOf(cause)}`, { cause });
+    throw new Refusal('invalid-value', cause instanceof PermanentError ? cause.message : `${what} is invalid: ${classOf(cause)}`, {
+      cause,
+    });
   }
 }
 
