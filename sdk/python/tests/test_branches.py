@@ -4,19 +4,15 @@ import asyncio
 import contextlib
 import functools
 import gc
-import math
 import threading
 from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
-from unittest import mock
 from unittest.mock import Mock, patch
 
 import unibus
 from tests.harness import TIMEOUT, BusTest, Test, asynchronous, eventually, program, run
 from unibus import IncomingJob, sync
-from unibus._run_events import RunEvents
-from unibus._run_past import RunEvent, RunPast
 from unibus.testing import FakeJob
 
 DAY = 86400
@@ -285,7 +281,7 @@ class RacesTest(QuietTest):
                 return await asyncio.wait_for(job.step("pay", lambda: job.step("card", card)), seconds)
             except asyncio.TimeoutError:
                 if job.text:
-                    await job.step("log", int)
+                    await job.step("log", int, independent=True)
                 raise
 
         for text in "", "logs":
@@ -296,7 +292,7 @@ class RacesTest(QuietTest):
             self.assertEqual((await fake.run(handler)).text, "paid")
 
     @asynchronous
-    async def test_timer_that_fires_only_in_a_replay_fails_the_attempt(self) -> None:
+    async def test_timer_that_fires_only_in_a_replay_leaves_the_job_stuck(self) -> None:
         async def handler(job: IncomingJob) -> None:
             card = asyncio.create_task(job.step("card", int))
             await asyncio.sleep(0)
@@ -312,16 +308,16 @@ class RacesTest(QuietTest):
         self.assertEqual((type(caught.exception), list(fake.steps)), (unibus.CallError, ["card"]))
 
     @asynchronous
-    async def test_removed_branch_is_skipped_once_with_a_warning(self) -> None:
+    async def test_removed_branch_leaves_the_job_stuck_after_a_paced_replay(self) -> None:
         async def handler(job: IncomingJob) -> None:
             await asyncio.gather(job.sleep("a", 1), *([] if fake.steps else [job.step("b", int)]))
             for name in "xy":
                 await job.sleep(name, 1)
 
         fake = FakeJob("")
-        with patch("unibus._run_order._TIMEOUT_SECONDS", 0.01), self.assertLogs("unibus") as logs:
+        with patch("unibus._run_replay._MARGIN_SECONDS", 0.01), self.assertLogs("unibus") as logs, self.fails("replay-diverged", "'b'"):
             await fake.run(handler)
-        self.assertEqual(["'b'" in line for line in logs.output], [True])
+        self.assertEqual((["first pace" in line for line in logs.output], list(fake.sleeps)), ([True], ["a"]))
 
     @asynchronous
     async def test_step_keeps_its_own_timeout_and_refuses_a_wait(self) -> None:
@@ -385,123 +381,6 @@ class RacesTest(QuietTest):
             with self.fails("busy"):
                 await fake.run(handler)
             self.assertEqual((await fake.run(handler)).text, "paid")
-
-
-def past_of(events: str, stored: str = "") -> RunPast:
-    """Reads events such as ``begin a 0, end a 20``. A further name stands for ``counts``. The replay has begun ``a``."""
-    parts: list[Any] = [each.split() for each in events.split(",")]
-    past = RunPast(
-        stored, [RunEvent(kind, f"1 {name}", int(age), counts=f"1 {other[0]}" if other else "") for kind, name, age, *other in parts]
-    )
-    past.begin("1 a")
-    return past
-
-
-class HoldBoundsTest(Test):
-    def holds(self, past: RunPast, name: str = "a", *, is_step: bool = True, is_limited: bool = False) -> tuple[float | None, ...]:
-        """Returns the hold in order, and beside an operation that the past lacks."""
-        id = f"1 {name}"
-        return tuple(past.hold_of(id, open_ids, is_step=is_step, is_limited=lambda: is_limited) for open_ids in ([id], [id, "1 new"]))
-
-    def test_each_cell_of_the_table(self) -> None:
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 0, cancel a 3000")), (math.inf, math.inf))
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000")), (math.inf, 3))
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 49, end b 2000, end a 3000")), (3, 1))
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_step=False), (math.inf, 3))
-
-    def test_step_under_a_deadline_that_has_passed_at_once_is_held_for_the_age_of_that_run(self) -> None:
-        self.assertEqual(self.holds(past_of("begin a 5000, begin b 5001, end a 5100")), (6.001, 0.1))
-        self.assertEqual(self.holds(past_of("begin a 5000, begin b 5000, end a 5100")), (0.1, 0.1))
-        self.assertEqual(self.holds(past_of("begin a 0, begin c 5000, begin a 5000 c, begin b 5001, end a 5100")), (6.001, 0.1))
-
-    def test_step_that_succeeds_closes_the_retry_that_a_crash_has_left_open(self) -> None:
-        host = mock.Mock(past=RunPast((), [RunEvent("begin", "1 a", 0), RunEvent("fail", "1 a", 5), RunEvent("begin", "2 a", 6)]))
-        host.clock.now.return_value, host.is_stopping.return_value = 0.0, False
-        events = RunEvents(host, 0.0)
-        events.close("end", mock.Mock(id="1 a", kind="step"))
-        events.send()
-        host.note.assert_called_once_with([RunEvent("end", "2 a", 0)])
-
-    def test_unclosed_step_notes_a_second_beginning_after_a_new_one(self) -> None:
-        host = mock.Mock(past=past_of("begin a 0, begin b 0, begin c 0, begin d 0, end d 0, begin e 0, begin e 0"))
-        host.is_stopping.return_value = False
-        events = RunEvents(host, 0.0)
-        for second, name in enumerate(("b", "new", "c", "d", "e")):
-            host.clock.now.return_value = second
-            events.begin(mock.Mock(id=f"1 {name}", outer=(), is_loose=False))
-        events.send()
-        host.note.assert_called_once_with([RunEvent("begin", "1 new", 1000), RunEvent("begin", "1 c", 1000, counts="1 new")])
-
-    def test_second_beginning_counts_once_the_events_of_the_earlier_run_have_happened(self) -> None:
-        past = past_of("begin a 0, begin b 2000, begin c 3000, begin a 3000 c, begin d 3100, end a 3500")
-        self.assertEqual(self.holds(past), (math.inf, 3.5))
-        past.begin("1 b")
-        self.assertEqual([event.use for event in past.missed_by("1 a")], ["1 d"])
-        self.assertEqual(self.holds(past), (math.inf, 0.5))
-
-    def test_beginning_that_directly_follows_a_repeated_outcome_is_not_late(self) -> None:
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 200 c, end a 3000")), (3, 1))
-        for seconds, counts in (0.049, "1 a"), (0.05, ""):
-            host = mock.Mock(past=past_of("begin a 0, end a 0"))
-            host.clock.now.return_value, host.is_stopping.return_value = 0.0, False
-            events = RunEvents(host, 0.0)
-            events.close("end", mock.Mock(id="1 a", kind="step"))
-            host.clock.now.return_value = seconds
-            for name in "bc":
-                events.begin(mock.Mock(id=f"1 {name}", outer=(), is_loose=False))
-            events.send()
-            self.assertEqual([event.counts for event in host.note.call_args.args[0]], [counts, ""])
-
-    def test_beginning_after_a_repeated_timer_stays_late(self) -> None:
-        host = mock.Mock(past=past_of("begin a 0, end a 0"))
-        host.clock.now.return_value, host.is_stopping.return_value = 0.0, False
-        events = RunEvents(host, 0.0)
-        slow, alert, fallback = (mock.Mock(id=f"1 {name}", kind="step", outer=(), is_loose=False) for name in ("slow", "a", "fallback"))
-        events.begin(slow)
-        host.clock.now.return_value = 3.0
-        events.begin(alert)
-        events.close("end", alert)
-        events.begin(fallback)
-        events.send()
-        host.note.assert_called_once_with([RunEvent("begin", "1 slow", 0), RunEvent("begin", "1 fallback", 3000)])
-
-    def test_overtaken_step_puts_the_replay_out_of_order(self) -> None:
-        past = past_of("begin a 0, begin b 100, begin c 200, end b 300, begin a 300 b")
-        past.begin("1 b")
-        self.assertEqual(past.hold_of("1 b", ["1 a", "1 b"], is_step=True, is_limited=bool), 0.2)
-
-    def test_step_behind_a_semaphore_is_out_of_order(self) -> None:
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, end a 3000"), is_limited=True), (3, 3))
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 50, cancel a 3000"), is_limited=True), (math.inf, math.inf))
-
-    def test_operations_without_a_duration(self) -> None:
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 0, end a 300"), is_step=False), (math.inf, 1))
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 0", stored="a")), (math.inf, 1))
-        self.assertEqual(self.holds(past_of("begin a 0, begin b 0")), (1, 1))
-        self.assertEqual(self.holds(past_of("begin a 100, begin b 200, end b 600", stored="a")), (math.inf, 1.6))
-        self.assertEqual(self.holds(past_of("begin a 10000, begin b 12000", stored="a")), (math.inf, math.inf))
-
-    def test_duration_spans_runs(self) -> None:
-        self.assertEqual(self.holds(past_of("begin a 500, begin b 500, end b 900, end a 200")), (0.6, 0.6))
-
-    def test_ended_bound_or_new_success_frees_the_batch_but_no_wait_in_order(self) -> None:
-        for closing in "end", "fail":
-            past = past_of(f"begin a 0, begin b 0, begin c 2, {closing} a 10, end b 20, end c 30, begin d 31, begin e 31, end d 231")
-            past.begin("1 b")
-            past.close("1 a", has_ended=True) if closing == "fail" else past.release("1 a")
-            self.assertEqual(list(past.missed_by("1 a")), [])
-            self.assertEqual(self.holds(past, "b"), (None, None))
-            self.assertEqual(self.holds(past, "b", is_step=False), (math.inf, None))
-            self.assertEqual(self.holds(past, "d"), (0.2, 0.2))
-
-    def test_step_that_began_before_the_released_one_keeps_its_hold_in_order(self) -> None:
-        for closing, holds in ("end", (1.5, None)), ("fail", (None, None)):
-            past = past_of(f"begin a 0, begin b 400, begin c 400, {closing} b 420, end a 1500")
-            past.begin("1 b")
-            if closing == "end":
-                past.release("1 b")
-            past.close("1 b", has_ended=True)
-            self.assertEqual(self.holds(past), holds)
 
 
 class ReplayTest(QuietTest):
@@ -621,7 +500,7 @@ class QueueTest(BusTest):
                 await job.result()
 
     @asynchronous
-    async def test_replay_reads_several_pages_in_any_order_and_warns_of_a_step_that_it_leaves_out(self) -> None:
+    async def test_replay_reads_several_pages_in_any_order_and_may_leave_a_step_out(self) -> None:
         async def handler(job: IncomingJob) -> object:
             names = "abcdefghijkl" if job.attempt == 1 else "kaebjcidhfg"
             values = [await job.step(name, functools.partial(str, f"{name}{job.attempt}" * 50_000)) for name in names]
@@ -629,11 +508,10 @@ class QueueTest(BusTest):
                 raise unibus.RetryAfterError("again", "", 0)
             return "".join(value[-2:] for value in values)
 
-        with self.assertLogs("unibus", "WARNING") as logs:
+        with self.assertNoLogs("unibus", "WARNING"):
             async with self.queue.work("pages", handler):
                 result = await (await self.queue.submit("pages")).result()
         self.assertEqual(result.text, "k1a1e1b1j1c1i1d1h1f1g1")
-        self.assertIn("'l'", logs.output[-1])
 
     @asynchronous
     async def test_idle_run_loses_no_attempt_when_it_is_killed(self) -> None:

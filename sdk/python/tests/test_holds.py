@@ -1,20 +1,22 @@
-"""Holds, replayed time-outs and changed questions in a real queue. test_branches.py has those that a fake can show."""
+"""Holds, errors, tries and questions in a real queue. What a fake can show is in test_branches.py and test_replays.py."""
 
 import asyncio
 import contextlib
+import time
 from collections.abc import Iterator
 from typing import Any
-from unittest.mock import patch
+from unittest.mock import Mock, patch
 
 import unibus
 from tests.harness import BusTest, asynchronous, eventually, run
 from tests.test_branches import first
 from unibus import IncomingJob
 from unibus._gateway import Gateway
+from unibus._gateway_host import GatewayHost
 
 ADVICE = (
-    "A native time-out of an earlier run counts as the outcome of the step 'card'. "
-    "Put the time-out inside the step's work, where it is an ordinary failure that each attempt tries again."
+    "The step 'card' is not tried again after its error or time-out, since other steps have run after it. "
+    "If they do not depend on it, mark them as independent."
 )
 
 
@@ -48,15 +50,78 @@ class QueueTest(BusTest):
     @asynchronous
     async def test_only_the_beginning_and_the_end_of_a_hold_are_reported(self) -> None:
         async def handler(job: IncomingJob) -> None:
-            await asyncio.gather(*(job.step(name, int) for name in ("ab" if job.attempt == 1 else job.text)))
+            async def second() -> None:
+                if job.text:
+                    await asyncio.sleep(0.6)
+                await job.step("b", has_begun.set)
+
+            has_begun = asyncio.Event()
+            await asyncio.gather(job.step("a", has_begun.wait), second())
             if job.attempt == 1:
                 raise unibus.RetryAfterError(0)
 
         async with self.queue.work("held", handler):
-            for names, expected in ("ab", []), ("a", [True, False]):
-                with self.reported_holds() as holds, patch("unibus._run_order._TIMEOUT_SECONDS", 0.5), patch("unibus._run_order._log"):
-                    await (await self.queue.submit("held", names)).result()
+            for text, expected in ("", []), ("pauses", [True, False]):
+                with self.reported_holds() as holds:
+                    await (await self.queue.submit("held", text)).result()
                 self.assertEqual(holds, expected)
+
+    @asynchronous
+    async def test_final_error_fails_its_job_at_once_with_its_code(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            try:
+                await job.step("ship", Mock(side_effect=errors[job.text]))
+            finally:
+                await job.step("refund", int)
+
+        errors = {"failed": ConnectionError(), "busy": unibus.RetryAfterError("busy", "later", 0)}
+        with self.assertLogs("unibus"):
+            async with self.queue.work("saga", handler):
+                for code in errors:
+                    job = await self.queue.submit("saga", code)
+                    with self.fails(code, "The error of the step 'ship' is final"):
+                        await job.result()
+                    self.assertEqual((await job.info()).attempts, 1)
+
+    @asynchronous
+    async def test_tries_outlast_their_parking_and_take_five_steps(self) -> None:
+        def ship() -> None:
+            times.append(time.time())
+            raise unibus.RetryAfterError(0.3)
+
+        async def handler(job: IncomingJob) -> None:
+            with contextlib.suppress(unibus.RetryAfterError):
+                await job.step("ship", ship, attempts=9)
+
+        times: list[float] = []
+        with self.assertLogs("unibus"), patch.object(GatewayHost, "save", autospec=True, side_effect=GatewayHost.save) as save:
+            async with self.queue.work("tries", handler, park_at_once=True):
+                job = await self.queue.submit("tries", attempts=1)
+                await job.result()
+        self.assertIn(len(times), range(6, 10))
+        self.assertGreater(times[-1] - times[0], 8 * 0.29)
+        self.assertLessEqual(save.call_count, 5)
+
+    @asynchronous
+    async def test_stuck_job_keeps_its_attempt_and_goes_on_after_a_correction(self) -> None:
+        async def handler(job: IncomingJob) -> int:
+            if runs:
+                await job.step("added", int, independent=is_corrected)
+            runs.append(await job.step("first", int))
+            await job.sleep("nap", 0.5)
+            return job.attempt
+
+        runs, is_corrected = list[int](), False
+        with self.assertLogs("unibus"), patch("unibus._run_replay._MARGIN_SECONDS", 0.1):
+            async with self.queue.work("stuck", handler, park_at_once=True):
+                job = await self.queue.submit("stuck", attempts=1)
+                while True:
+                    if reason := (await job.info()).stuck:
+                        break
+                    await asyncio.sleep(0.02)
+                is_corrected = True
+                self.assertEqual((await job.result()).json(), 1)
+        self.assertIn("begun 'added' without 'first'", reason)
 
     @asynchronous
     async def test_failure_after_a_replayed_timeout_names_the_step(self) -> None:
@@ -65,7 +130,7 @@ class QueueTest(BusTest):
             card = asyncio.ensure_future(job.step("card", paid.wait))
             await asyncio.sleep(0.01)  # the step has begun before its time runs
             with contextlib.suppress(asyncio.TimeoutError):
-                await asyncio.wait_for(asyncio.shield(card) if job.text == "shielded" else card, 0.1)
+                await asyncio.wait_for(card, 0.1)
             await job.step("invoice", paid.set)
             if job.text == "permanent" and job.attempt == 2:
                 raise unibus.PermanentError("declined", "as it is")
@@ -73,12 +138,11 @@ class QueueTest(BusTest):
 
         with self.assertLogs("unibus") as logs:
             async with self.queue.work("pay", handler):
-                texts = "cancelled", "shielded", "long", "permanent"
+                texts = "cancelled", "long", "permanent"
                 jobs = [await self.queue.submit("pay", text, attempts=2, backoff=0.01) for text in texts]
                 await asyncio.gather(*(job.result() for job in jobs), return_exceptions=True)
-        cancelled, shielded, long, permanent = [(await job.info()).errors for job in jobs]
-        for errors in cancelled, shielded:
-            self.assertEqual([each.message for each in errors], ["RuntimeError", f"RuntimeError\n{ADVICE}"])
+        cancelled, long, permanent = [(await job.info()).errors for job in jobs]
+        self.assertEqual([each.message.endswith(f"\n{ADVICE}") for each in cancelled], [False, True])
         self.assertEqual((long[-1].code, long[-1].message.lstrip("é")), ("declined", f"\n{ADVICE}"))
         self.assertEqual((permanent[-1].message, sum(ADVICE in line for line in logs.output)), ("as it is", 1))
 

@@ -56,7 +56,7 @@ class ScriptedTest(Test):
             ("line_bytes", "requests", "request_bytes", "streams", "waiting_results", "waiting_calls", "waiting_bytes"), 4096
         )
         digest = hashlib.sha256(SEED.encode()).hexdigest()
-        self.hello: dict[str, Any] = {"protocol": 1, "version": "0.7.0", "endpoint": "first", "seed_sha256": digest, "limits": limits}
+        self.hello: dict[str, Any] = {"protocol": 1, "version": "0.8.0", "endpoint": "first", "seed_sha256": digest, "limits": limits}
         variables = mock.patch.dict(os.environ, UNIBUS_GATEWAY=self.path, UNIBUS_PROFILE="")
         variables.start()
         self.addCleanup(variables.stop)
@@ -105,11 +105,11 @@ class SocketTest(ScriptedTest):
     @asynchronous
     async def test_old_gateway_is_refused_with_its_version(self) -> None:
         async with self.gateway():
-            for version in "0.6.0", "0.6.12-SNAPSHOT", "0.2.0":
+            for version in "0.7.0", "0.7.12-SNAPSHOT", "0.2.0":
                 self.hello["version"] = version
-                with self.fails("gateway-version", f"unibus {version}, and this package needs 0.7.0 or later: upgrade the gateway"):
+                with self.fails("gateway-version", f"unibus {version}, and this package needs 0.8.0 or later: upgrade the gateway"):
                     await unibus.connect()
-            for version in "0.7.0", "0.8.0-SNAPSHOT", "0.10.0", "1.0.0":
+            for version in "0.8.0", "0.8.0-SNAPSHOT", "0.10.0", "1.0.0":
                 self.hello["version"] = version
                 async with unibus.connect() as bus:
                     self.assertEqual(bus.version, version)

@@ -117,7 +117,7 @@ class StepErrorsTest(BusTest):
         self.assertIn(f"job {job.id} (service order, attempt 1) has failed", logs.output[0])
 
     @asynchronous
-    async def test_worker_advises_once_and_fails_a_wrong_argument_at_once(self) -> None:
+    async def test_worker_fails_a_wrong_argument_at_once(self) -> None:
         async def handler(job: unibus.IncomingJob) -> None:
             with contextlib.suppress(ZeroDivisionError):
                 await job.step("divide", lambda: 1 / 0)
@@ -125,11 +125,10 @@ class StepErrorsTest(BusTest):
             await (job.wait_for_signal("go", allow=["alice"]) if job.text == "allow" else job.sleep("back", -1))
 
         queue = await self.alice.create_room(queue=True, history=SMALL)
-        with self.assertLogs("unibus") as logs:
+        with self.assertLogs("unibus"):
             async with queue.work("careless", handler):
                 for text, cause in ("allow", "invalid-params"), ("sleep", "not -1"):
                     job = await queue.submit("careless", text, backoff=0.01)
                     with self.fails("failed", cause):
                         await job.result()
                     self.assertEqual((await job.info()).attempts, 1)
-        self.assertEqual(sum("keep_failure=True, and catch PermanentError" in line for line in logs.output), 1)

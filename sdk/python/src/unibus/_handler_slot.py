@@ -41,6 +41,8 @@ class HandlerSlot:
         """The handler or a step's work may never end, and no longer takes this slot."""
         self.advice = ""
         """The sentence with which the text of a failure ends."""
+        self.is_final = False
+        """The handler's error fails its job for good, whatever its class."""
         self.failures: StepFailures | None = None
         self._offer = offer
         self._works: dict[object, Callable[[], bool]] = {}

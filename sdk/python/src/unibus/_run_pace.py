@@ -23,7 +23,7 @@ class RunPace:
         self._clock = clock
         self._turns = 0
         self._loop: asyncio.AbstractEventLoop | None = None  # a test may call one fake on several loops in turn
-        self._alarm: Alarm | None = None
+        self._alarms: list[Alarm] = []
 
     @property
     def is_due(self) -> bool:
@@ -38,7 +38,7 @@ class RunPace:
 
     def after(self, seconds: float) -> None:
         """Sets an alarm, which lasts until the next call of the function."""
-        self._alarm = self._clock.call_later(seconds, self.soon)
+        self._alarms.append(self._clock.call_later(seconds, self.soon))
 
     def _turn(self) -> None:
         self._loop = None
@@ -46,6 +46,6 @@ class RunPace:
             self._turns -= 1
             self.soon()
             return
-        if self._alarm:
-            self._alarm.cancel()
+        while self._alarms:
+            self._alarms.pop().cancel()
         self._advance()

@@ -15,7 +15,7 @@ _MAX_LENGTH = 2000
 _REMEMBERED_ERRORS = 8
 
 
-def failure_text(error: Exception) -> str:
+def failure_text(error: BaseException) -> str:
     chosen = chosen_error(error)
     text = f"{chosen.code}\n{chosen.message}" if chosen else f"failed\n{text_of(error)}"
     return shortened(text, _MAX_LENGTH)
@@ -37,7 +37,7 @@ class StepFailures:
         self.spoiled: set[object] = set()
         """The steps inside which an operation has raised the fatal error. Their work may have caught it, so they store nothing."""
         self._label = label
-        self._thrown: deque[tuple[Exception, str]] = deque(maxlen=_REMEMBERED_ERRORS)
+        self._thrown: deque[tuple[BaseException, str]] = deque(maxlen=_REMEMBERED_ERRORS)
 
     def lose(self, step: str, error: CallError) -> CallError:
         """Fails the run, since a step has done its work, and the handler cannot get its outcome. Returns the error."""
@@ -47,7 +47,7 @@ class StepFailures:
                 self.fatal = error
         return error
 
-    def note_thrower(self, error: Exception, step: str) -> None:
+    def note_thrower(self, error: BaseException, step: str) -> None:
         if self.step_of(error) is None:
             self._thrown.append((error, step))
 

@@ -94,9 +94,7 @@ def agent(
         if other := next((each.format for each in earlier if each.format != stored.format), None):
             _log.warning(_OTHER_FORMAT, label_of(job), other, stored.format)
         async with TurnNotes(run, stored, lower_recall=_lower_recall(begun["history"], untold)) as notes:
-            if stored.state == "finished":
-                run.skip_replay()
-            else:
+            if stored.state != "finished":
                 running_scope.set(calls := CallScope(run, notes))
                 running_turn.set(turn := Turn(calls, begun.get("group"), json.loads(begun["history"]), untold, most_bytes))
                 messages = await reply(turn)

@@ -21,7 +21,7 @@ _T = TypeVar("_T")
 
 
 class _NextTry(RetryAfterError):
-    """Ends one try. No step keeps an error of this kind if the same name begins next."""
+    """Ends one try, also of a step that keeps failures. A replay raises it again, so it holds nothing of the error of that try."""
 
 
 class PatientStep:
@@ -35,14 +35,9 @@ class PatientStep:
         self._busy_since: float | None = None
 
     async def run(self, work: Callable[[], Awaitable[_T]], *, keep_failure: bool = False) -> _T:
-        async def try_once() -> _T:
-            if self._run.skip_retried_work():  # if it succeeded now, other tools would wait in vain for its later tries
-                raise _NextTry("busy", "this try has failed in an earlier run", 0)
-            return await work()
-
         while True:
             try:
-                return await self._run.job.step(self._name, try_once, keep_failure=keep_failure)
+                return await self._run.job.step(self._name, work, keep_failure=keep_failure)
             except _NextTry:
                 continue
 
@@ -60,4 +55,4 @@ class PatientStep:
         await job.progress(f"{self._name} was delayed by {reason[:36]}")
         await self._run.pause(delay)
         await job.progress("")
-        raise _NextTry("busy", reason, 0)
+        raise _NextTry("busy", "the step is tried again", 0)

@@ -177,27 +177,74 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
         return run_here(self._twin.ask(name, text, choices=choices, allow=allow, timeout=timeout))
 
     @overload
-    def step(self, name: str, work: Callable[[], _T], *, keep_failure: bool = False, timeout: float | None = None) -> _T: ...
-
-    @overload
     def step(
-        self, name: str, work: Callable[[], object], *, type: builtins.type[_T], keep_failure: bool = False, timeout: float | None = None
+        self,
+        name: str,
+        work: Callable[[], _T],
+        *,
+        attempts: int = 1,
+        backoff: float = 1.0,
+        timeout: float | None = None,
+        independent: bool = False,
+        keep_failure: bool = False,
     ) -> _T: ...
 
     @overload
     def step(
-        self, name: str, work: Callable[[], object], *, type: object, keep_failure: bool = False, timeout: float | None = None
+        self,
+        name: str,
+        work: Callable[[], object],
+        *,
+        type: builtins.type[_T],
+        attempts: int = 1,
+        backoff: float = 1.0,
+        timeout: float | None = None,
+        independent: bool = False,
+        keep_failure: bool = False,
+    ) -> _T: ...
+
+    @overload
+    def step(
+        self,
+        name: str,
+        work: Callable[[], object],
+        *,
+        type: object,
+        attempts: int = 1,
+        backoff: float = 1.0,
+        timeout: float | None = None,
+        independent: bool = False,
+        keep_failure: bool = False,
     ) -> Any: ...
 
     def step(
-        self, name: str, work: Callable[[], _T], *, type: object = None, keep_failure: bool = False, timeout: float | None = None
+        self,
+        name: str,
+        work: Callable[[], _T],
+        *,
+        type: object = None,
+        attempts: int = 1,
+        backoff: float = 1.0,
+        timeout: float | None = None,
+        independent: bool = False,
+        keep_failure: bool = False,
     ) -> _T:
         """Runs a step like `unibus.IncomingJob.step`, and calls `work` on this thread.
 
         With a `timeout`, `work` runs on a daemon thread. Nothing can stop that thread, but after that time it can begin no step.
         """
         finishing: Any = functools.partial(call_blocking, work) if callable(work) else work
-        value: _T = run_here(self._twin.step(name, finishing, type=type, keep_failure=keep_failure, timeout=timeout))
+        step = self._twin.step(
+            name,
+            finishing,
+            type=type,
+            attempts=attempts,
+            backoff=backoff,
+            timeout=timeout,
+            independent=independent,
+            keep_failure=keep_failure,
+        )
+        value: _T = run_here(step)
         return value
 
 

@@ -15,9 +15,10 @@ from typing import Any, TypeVar
 
 from .._data import Content
 from .._errors import PermanentError
-from .._failures import result_of
+from .._failures import is_failure, result_of
 from .._operations import Ended, OperationKind, RunOperation, stored_name
 from .._refusals import PAUSE_SECONDS
+from .._step_tries import FailedTry, StepTries
 from .._step_values import StepBody, StepOptions, call_work
 from .._steps import StepRun
 from ._twins import _HandlerBound, run_here
@@ -117,6 +118,12 @@ class BlockingSteps(_HandlerBound[StepRun]):
     async def wait(self, name: str, kind: OperationKind, poll: Callable[[str], Awaitable[Ended[_T] | None]]) -> _T:
         return self._run(functools.partial(self._twin.wait, name, kind, poll, is_loose=self._is_loose()))
 
+    async def end_try(self, step: RunOperation, tries: StepTries, error: BaseException | None) -> None:
+        self._run(lambda: self._twin.end_try(step, tries, error))
+
+    async def pause(self, name: str, failed: FailedTry, options: StepOptions) -> None:
+        self._run(functools.partial(self._twin.pause, name, failed, options, is_loose=self._is_loose()))
+
     async def withdraw(self, name: str) -> bool:
         return self._run(lambda: self._twin.withdraw(name))
 
@@ -155,7 +162,7 @@ class BlockingSteps(_HandlerBound[StepRun]):
     def _is_loose(self) -> bool:
         return this_thread.handler is not self._cancellation
 
-    async def _perform(self, operation: RunOperation, body: StepBody) -> Ended[object] | Exception:
+    async def _perform(self, operation: RunOperation, body: StepBody) -> Ended[object] | BaseException:
         try:
             if not operation.is_loose:
                 self._own.append(operation)
@@ -163,8 +170,8 @@ class BlockingSteps(_HandlerBound[StepRun]):
                 await self._check_other_thread(operation, during)
             with operation.enclosing():
                 return Ended(await body(operation))
-        except Exception as error:
-            if self._twin.host.is_stopping():  # nothing is handed over any more
+        except BaseException as error:
+            if not is_failure(error) or self._twin.host.is_stopping():  # nothing is handed over any more
                 raise
             if error is self.failures.fatal and operation.is_loose:  # it may be a part of the handler's own steps
                 self.failures.spoiled.update(self._own)

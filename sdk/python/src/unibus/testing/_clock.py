@@ -47,6 +47,12 @@ class FakeClock:
             raise wait.endless()
         return wait.ended
 
+    def poll_pause(self, name: str, due: float) -> int:
+        """Polls a wait that ends at a given time. With another time, its name stands for a new wait."""
+        if name not in self.waits or self.waits[name].due != due:
+            self.waits[name] = FakeWait(due, lambda: None, "")
+        return self.waits[name].ended
+
     def first(self, names: list[str]) -> str | None:
         """Returns the wait that would end first."""
         given = {name: self._given.get(id(thing), math.inf) for name in names if (thing := self.waits[name].provided()) is not None}

@@ -18,7 +18,7 @@ from .._exchange import running_loop
 from .._failures import chosen_error, handler_task
 from .._flows import AskedQuestion
 from .._operations import RunOperation
-from .._run_past import RunEvent
+from .._run_notes import RunEvent
 from .._services import IncomingCall, ValueCallHandler, answer
 from .._side_tasks import BranchPause, current_run
 from .._step_values import decode_step
@@ -99,7 +99,8 @@ class _FakeAttempt:
         return own if isinstance(own, StepRun) and isinstance(own.host, FakeHost) and own.host.flows is self.flows else self._latest
 
     def begin_run(self, events: list[RunEvent]) -> None:
-        self._latest = StepRun("test", f"job {self.job}", FakeHost(self.flows, events, self._pause, self.cancellation), advises=False)
+        self.host = FakeHost(self.flows, events, self._pause, self.cancellation)
+        self._latest = StepRun("test", f"job {self.job}", self.host, advises=False)
 
     def cancellation(self) -> str | None:
         return self.code
@@ -144,6 +145,8 @@ class FakeJob(IncomingJob):
 
     Several waits end in the order in which you have given their signals and answers. Joins follow, and then sleeps and time-outs by
     their times. `AssertionError` comes only if none can end.
+
+    The pauses between the tries of a step take no time. Where a queue would leave the job stuck, `run` raises ``replay-diverged``.
 
     An agent remembers the earlier jobs of the same `conversation`. Its pauses for a busy model or tool take no time.
 
@@ -258,6 +261,8 @@ class FakeJob(IncomingJob):
             attempt.task = handler_task(run_handler(handler, self, input=input), name="unibus test")
             try:
                 result = await _outcome_of(attempt.task, attempt.run)
+                if attempt.host.stuck:
+                    raise CallError("replay-diverged", attempt.host.stuck)
                 if not (attempt.run.asleep or attempt.code):
                     attempt.flows.check_unjoined()
                     return content_of(attempt.reply if result is None else result)
@@ -265,7 +270,7 @@ class FakeJob(IncomingJob):
                 if not attempt.code:
                     raise
             except Exception as error:
-                attempt.has_failed, failure = isinstance(chosen_error(error), PermanentError), error
+                attempt.has_failed, failure = attempt.run.is_final or isinstance(chosen_error(error), PermanentError), error
                 raise
             finally:
                 attempt.conversation.on_run_ended(self.id, failure)

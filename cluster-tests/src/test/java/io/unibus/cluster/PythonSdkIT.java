@@ -31,6 +31,7 @@ final class PythonSdkIT {
             "test_platform",
             "test_questions",
             "test_queues",
+            "test_replays",
             "test_rooms",
             "test_socket",
             "test_steps",
