@@ -41,8 +41,10 @@ _SECRET = re.compile(
 )
 _CONTEXT = re.compile(r"request|config|options|settings|session|client|conn|pool|^_*(req|env|environ|obj)$", re.IGNORECASE)
 _HEADERS = re.compile(r"headers$|^hdrs$", re.IGNORECASE)
-_IN_URL = re.compile(
-    r"(?<=://)[^/\s@'\"]+(?=@)|([?&][\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=)[^&\s'\"]+", re.IGNORECASE
+_IN_TEXT = re.compile(
+    r"(?<=://)[^/\s@'\"]+(?=@)|([?&][\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)="
+    r"|(?:secret|password|token|api_?key)['\"]: ?['\"])[^&\s'\"]+",
+    re.IGNORECASE,
 )
 _PROPERTIES = (  # of responses and of a database's diagnostics; others may block or change something
     *("method", "url", "ok", "status", "status_code", "reason_phrase", "is_client_error", "is_server_error"),
@@ -252,7 +254,7 @@ def _some_of(members: tuple[BaseException, ...], count: int) -> list[BaseExcepti
 
 def _text(text: str, length: int) -> str:
     near = _cut(text, 4 * MOST_BYTES)
-    return _cut(_IN_URL.sub(lambda found: f"{found[1] or ''}***", near), length)
+    return _cut(_IN_TEXT.sub(lambda found: f"{found[1] or ''}***", near), length)
 
 
 def _cut(text: str, length: int) -> str:

@@ -152,8 +152,7 @@ final class RunRecorder {
         boolean decides = (operation.kind.isWait() || operation.failure.isPresent())
                 && !open.rivalsOf(operation).isEmpty();
         note(
-                eventOf(
-                        operation.failure.isPresent() ? Kind.FAIL : Kind.END, operation.id, age(), "", false, "", ""),
+                eventOf(operation.failure.isPresent() ? Kind.FAIL : Kind.END, operation.id, age(), "", false, "", ""),
                 decides);
         if (operation.failure.isEmpty()) { // later replays know a stored step by its last try
             past.unclosedRetryOf(operation.id)

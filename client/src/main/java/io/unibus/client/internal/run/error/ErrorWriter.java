@@ -28,8 +28,9 @@ final class ErrorWriter {
             Pattern.CASE_INSENSITIVE);
     private static final Pattern CONTEXT =
             Pattern.compile("request|config|options|settings|session|properties|^env", Pattern.CASE_INSENSITIVE);
-    private static final Pattern IN_URL = Pattern.compile(
-            "(?<=://)[^/\\s@'\"]+(?=@)|([?&][\\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=)[^&\\s'\"]+",
+    private static final Pattern IN_TEXT = Pattern.compile(
+            "(?<=://)[^/\\s@'\"]+(?=@)|([?&][\\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)="
+                    + "|(?:secret|password|token|api_?key)['\"]: ?['\"])[^&\\s'\"]+",
             Pattern.CASE_INSENSITIVE);
     private static final int MESSAGE_LENGTH = 500;
 
@@ -168,7 +169,7 @@ final class ErrorWriter {
     }
 
     private static String safe(String text, int length) {
-        return cut(IN_URL.matcher(cut(text, 4 * MAX_BYTES)).replaceAll("$1***"), length);
+        return cut(IN_TEXT.matcher(cut(text, 4 * MAX_BYTES)).replaceAll("$1***"), length);
     }
 
     private static String cut(String text, int length) {

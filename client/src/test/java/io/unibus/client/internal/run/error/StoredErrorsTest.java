@@ -125,7 +125,7 @@ final class StoredErrorsTest {
 
     @Test
     void causeKeepsItsStateAndItsSuppressedErrors() throws Exception {
-        SQLException cause = new SQLIntegrityConstraintViolationException("duplicate", "23505", 7);
+        SQLException cause = new SQLIntegrityConstraintViolationException("{\"token\": \"SECRET\"}", "23505", 7);
         cause.addSuppressed(new IOException("https://me:SECRET@db/?password=SECRET&n=1"));
 
         Throwable restored = again(new CompletionException(cause.getClass().getName(), cause))
