@@ -111,10 +111,8 @@ final class ErrorWriter {
     }
 
     private void field(Throwable error, String name, Field field, int level, JsonWriter json) {
-        if (field.trySetAccessible()) {
-            Optional<Object> value = guarded(() -> field.get(error));
-            json.object(name, part -> value(value.orElse(null), name, level, part));
-        }
+        guarded(() -> Optional.ofNullable(FieldAccess.get(error, field)))
+                .ifPresent(value -> json.object(name, part -> value(value.orElse(null), name, level, part)));
     }
 
     private void value(@Nullable Object value, String name, int level, JsonWriter json) {

@@ -1,8 +1,5 @@
 package io.unibus.client.internal.run.error;
 
-import java.io.IOException;
-import java.io.ObjectInputStream;
-import java.io.ObjectStreamClass;
 import java.lang.invoke.MethodHandle;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -11,17 +8,18 @@ import java.lang.reflect.Modifier;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates an error without its constructor, and sets its fields. It uses {@code sun.reflect.ReflectionFactory} of the module {@code
- * jdk.unsupported}, by reflection because the compiler warns of that package. No stream is read, and no {@code readObject} runs.
+ * Creates an error without its constructor, and reads and sets its fields, also in a module that is not open. It uses the module {@code
+ * jdk.unsupported}, by reflection because the compiler warns of it. No stream is read, and no {@code readObject} runs.
  */
 final class FieldAccess {
     private static final String FACTORY = "sun.reflect.ReflectionFactory";
 
-    /** From Java 24 on, the factory sets final fields. Java 26 warns if reflection does that. */
-    private static final boolean FACTORY_SETS_FIELDS = Runtime.version().feature() >= 24;
+    /** From Java 24 on, the factory reaches fields, and {@code Unsafe} warns. Java 26 also warns if reflection sets a final field. */
+    private static final boolean FACTORY_HAS_FIELDS = Runtime.version().feature() >= 24;
 
     private FieldAccess() {}
 
@@ -32,121 +30,91 @@ final class FieldAccess {
                 .invoke(factory(), subclass, ofSuperclass);
     }
 
-    private static Object factory() throws ReflectiveOperationException {
-        return Class.forName(FACTORY).getMethod("getReflectionFactory").invoke(null);
+    /** Returns the value of a field. Throws if it is transient, and its module is not open. */
+    static @Nullable Object get(Throwable error, Field field) throws ReflectiveOperationException {
+        if (field.trySetAccessible()) {
+            return field.get(error);
+        }
+        if (!FACTORY_HAS_FIELDS) {
+            Object unsafe = unsafe();
+            return unsafe.getClass()
+                    .getMethod("get" + kindOf(field), Object.class, long.class)
+                    .invoke(unsafe, error, offsetOf(field));
+        }
+        Map<String, @Nullable Object> values = new HashMap<>();
+        transfer(
+                "defaultWriteObjectForSerialization",
+                field.getDeclaringClass(),
+                error,
+                () -> SerialFields.into(values));
+        if (!values.containsKey(field.getName())) {
+            throw new NoSuchFieldException(field.getName());
+        }
+        return values.get(field.getName());
     }
 
-    /** Sets fields that one class declares, and returns the names of those that it could not set. */
+    /** Sets fields that one class declares to values of their types, and returns the names of those that it could not set. */
     static Set<String> set(Throwable error, Class<?> owner, Map<String, Object> values)
             throws ReflectiveOperationException {
         Map<String, Object> left = new HashMap<>(values);
-        if (FACTORY_SETS_FIELDS) {
-            setByFactory(error, owner, left);
+        if (FACTORY_HAS_FIELDS) {
+            transfer("defaultReadObjectForSerialization", owner, error, () -> SerialFields.from(owner, left));
         }
         for (Field field : owner.getDeclaredFields()) {
-            boolean wouldWarn = FACTORY_SETS_FIELDS && Modifier.isFinal(field.getModifiers());
-            if (left.containsKey(field.getName()) && !wouldWarn && field.trySetAccessible()) {
-                field.set(error, left.remove(field.getName()));
+            Object value = left.get(field.getName());
+            if (value != null && set(error, field, value)) {
+                left.remove(field.getName());
             }
         }
         return left.keySet();
     }
 
-    private static void setByFactory(Throwable error, Class<?> owner, Map<String, Object> left)
+    private static boolean set(Throwable error, Field field, Object value) throws ReflectiveOperationException {
+        if (FACTORY_HAS_FIELDS && (Modifier.isFinal(field.getModifiers()) || !field.trySetAccessible())) {
+            return false;
+        }
+        if (field.trySetAccessible()) {
+            field.set(error, value);
+        } else {
+            Object unsafe = unsafe();
+            Class<?> type = field.getType().isPrimitive() ? field.getType() : Object.class;
+            unsafe.getClass()
+                    .getMethod("put" + kindOf(field), Object.class, long.class, type)
+                    .invoke(unsafe, error, offsetOf(field), value);
+        }
+        return true;
+    }
+
+    private static void transfer(String direction, Class<?> owner, Throwable error, Callable<Object> stream)
             throws ReflectiveOperationException {
-        Object setter = Class.forName(FACTORY)
-                .getMethod("defaultReadObjectForSerialization", Class.class)
-                .invoke(factory(), owner);
-        if (setter instanceof MethodHandle handle) {
+        if (Class.forName(FACTORY).getMethod(direction, Class.class).invoke(factory(), owner)
+                instanceof MethodHandle handle) {
             try {
-                handle.invokeWithArguments(error, new FieldSource(new GivenFields(owner, left)));
+                handle.invokeWithArguments(error, stream.call());
             } catch (Throwable e) {
                 throw new InvocationTargetException(e);
             }
         }
     }
 
-    private static final class FieldSource extends ObjectInputStream {
-        private final GetField fields;
-
-        FieldSource(GetField fields) throws IOException {
-            this.fields = fields;
-        }
-
-        @Override
-        public GetField readFields() {
-            return fields;
-        }
+    private static Object factory() throws ReflectiveOperationException {
+        return Class.forName(FACTORY).getMethod("getReflectionFactory").invoke(null);
     }
 
-    /** Removes each value that it gives from its map. */
-    private static final class GivenFields extends ObjectInputStream.GetField {
-        private final Class<?> owner;
-        private final Map<String, Object> left;
+    private static Object unsafe() throws ReflectiveOperationException {
+        Field instance = Class.forName("sun.misc.Unsafe").getDeclaredField("theUnsafe");
+        instance.setAccessible(true);
+        return instance.get(null);
+    }
 
-        GivenFields(Class<?> owner, Map<String, Object> left) {
-            this.owner = owner;
-            this.left = left;
-        }
+    private static Object offsetOf(Field field) throws ReflectiveOperationException {
+        Object unsafe = unsafe();
+        return unsafe.getClass().getMethod("objectFieldOffset", Field.class).invoke(unsafe, field);
+    }
 
-        private <T> T take(String name, Class<T> type, T absent) {
-            Object value = left.remove(name);
-            return value == null ? absent : type.cast(value);
-        }
-
-        @Override
-        public ObjectStreamClass getObjectStreamClass() {
-            return ObjectStreamClass.lookupAny(owner);
-        }
-
-        @Override
-        public boolean defaulted(String name) {
-            return !left.containsKey(name);
-        }
-
-        @Override
-        public boolean get(String name, boolean absent) {
-            return take(name, Boolean.class, absent);
-        }
-
-        @Override
-        public byte get(String name, byte absent) {
-            return take(name, Byte.class, absent);
-        }
-
-        @Override
-        public char get(String name, char absent) {
-            return take(name, Character.class, absent);
-        }
-
-        @Override
-        public short get(String name, short absent) {
-            return take(name, Short.class, absent);
-        }
-
-        @Override
-        public int get(String name, int absent) {
-            return take(name, Integer.class, absent);
-        }
-
-        @Override
-        public long get(String name, long absent) {
-            return take(name, Long.class, absent);
-        }
-
-        @Override
-        public float get(String name, float absent) {
-            return take(name, Float.class, absent);
-        }
-
-        @Override
-        public double get(String name, double absent) {
-            return take(name, Double.class, absent);
-        }
-
-        @Override
-        public @Nullable Object get(String name, @Nullable Object absent) {
-            return left.containsKey(name) ? left.remove(name) : absent;
-        }
+    /** Returns the end of the names of the methods of {@code Unsafe} for a field, such as {@code Int}. */
+    private static String kindOf(Field field) {
+        String name = field.getType().isPrimitive() ? field.getType().getName() : "Object";
+        return Character.toUpperCase(name.charAt(0)) + name.substring(1);
     }
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An exception whose state no reflection may touch, with the getters that give the arguments of its constructor. These are named by
+ * An exception of the JDK or of unibus that only its constructor can restore, with the getters that give the arguments. These are named by
  * texts, so that the client needs none of their modules.
  */
 record PlatformError(Class<?> type, List<String> getters, List<Class<?>> parameters) {

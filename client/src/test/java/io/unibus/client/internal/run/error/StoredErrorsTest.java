@@ -15,6 +15,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.math.BigDecimal;
 import java.net.HttpRetryException;
 import java.net.URISyntaxException;
+import java.nio.charset.MalformedInputException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.sql.SQLException;
@@ -26,6 +27,7 @@ import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UnknownFormatConversionException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -109,6 +111,8 @@ final class StoredErrorsTest {
                 new HttpRetryException("again", 307, "/next"),
                 new ParseException("bad", 3),
                 new DateTimeParseException("bad", "noon", 2),
+                new MalformedInputException(3), // its module is not open, and its message reads its field
+                new UnknownFormatConversionException("q"),
                 new InvocationTargetException(cause),
                 new UncheckedIOException(cause),
                 new CompletionException(cause),
