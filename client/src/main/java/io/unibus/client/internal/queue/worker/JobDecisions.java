@@ -216,7 +216,7 @@ final class JobDecisions {
             try {
                 steps.storeStep(EVENT_STEP + (countOf(EVENT_STEP) + 1), QuestionDecision.TYPE, new byte[0]);
             } catch (CallException e) {
-                throw QueuedJob.REFUSALS.contains(e.code()) ? fail(e.code(), String.valueOf(e.getMessage())) : e;
+                throw StepSpace.isRefusal(e) ? fail(e.code(), String.valueOf(e.getMessage())) : e;
             }
         }
     }

@@ -38,14 +38,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** An attempt as its handler sees it. Thread-safe. */
-final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, LargeSteps {
-    static final Set<String> REFUSALS = Set.of("too-many-steps", QueueLimits.QUEUE_FULL);
-
+final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, LargeSteps, StepRecords {
     private final QueueLog log;
     private final WorkerStores stores;
     private final QueueAttempt attempt;
@@ -278,7 +275,8 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
         return findValue(name).map(value -> partOf(name, value));
     }
 
-    Optional<QueueContent> findValue(String name) {
+    @Override
+    public Optional<QueueContent> findValue(String name) {
         QueueLimits.requireName("step", name);
         return waits.query(now -> now.step(name))
                 .map(step -> waits.await(waits.read(step))
@@ -334,7 +332,7 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
                 return true;
             }
         } catch (CallException e) {
-            if (REFUSALS.contains(e.code())) { // after any other error, the record may still count
+            if (StepSpace.isRefusal(e)) { // after any other error, the record may still count
                 log.files().discard(own);
             }
             throw e;
@@ -343,8 +341,8 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
         return false;
     }
 
-    /** Returns the value that counts. */
-    QueueContent store(String name, QueueContent value) {
+    @Override
+    public QueueContent store(String name, QueueContent value) {
         QueueRecord.Step step = new QueueRecord.Step(job.id(), attempt.token, name, value);
         Optional<QueueContent> stored = findValue(name);
         while (stored.isEmpty()) {

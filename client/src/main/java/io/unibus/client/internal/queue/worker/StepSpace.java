@@ -117,6 +117,11 @@ final class StepSpace {
         this.slots = slots;
     }
 
+    /** Returns whether an error says that a step can never be stored. */
+    static boolean isRefusal(CallException error) {
+        return Set.of("too-many-steps", QueueLimits.QUEUE_FULL).contains(error.code());
+    }
+
     /** Returns whether the step is known to be stored. It fails as {@code queue-full} if the end of no other job would make space. */
     CompletableFuture<Boolean> store(QueueAttempt attempt, QueueRecord.Step step, Optional<RecordNote> note) {
         Pending added = new Pending(attempt, step, note, live.clock().now());

@@ -35,11 +35,11 @@ final class UnjoinedChildren {
     private final QueueLog log;
     private final QueueAttempt attempt;
     private final AttemptWaits waits;
-    private final QueuedJob steps;
+    private final StepRecords steps;
     private final JobDecisions decisions;
     private final NoteCache notes;
 
-    UnjoinedChildren(QueueLog log, QueueAttempt attempt, QueuedJob steps, JobDecisions decisions, NoteCache notes) {
+    UnjoinedChildren(QueueLog log, QueueAttempt attempt, StepRecords steps, JobDecisions decisions, NoteCache notes) {
         this.log = log;
         this.attempt = attempt;
         this.waits = new AttemptWaits(log, attempt);
