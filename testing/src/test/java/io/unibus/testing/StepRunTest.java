@@ -171,7 +171,7 @@ final class StepRunTest {
     @Test
     @Timeout(30)
     void runThatAStepEndsDoesNotWaitForThatStep() throws Exception {
-        RunSteps steps = new RunSteps(fake, new FakeHost(fake, new FakeChildren(), awaited -> {}));
+        RunSteps steps = new RunSteps(fake, new FakeHost(fake, new FakeChildren(), awaited -> {}, reason -> {}));
 
         CallPart value = steps.step("pay", MessageType.TEXT, () -> {
             steps.finish();
