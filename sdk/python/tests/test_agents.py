@@ -213,6 +213,14 @@ class ToolTest(FakeTest):
                     self.assertEqual((logs.output[1:], len(job.asked)), ([], 2))
 
     @asynchronous
+    async def test_events_hold_nothing_of_the_errors_of_a_tool(self) -> None:
+        tool = mock.Mock(side_effect=[unibus.RetryAfterError("secret", "a secret", 1), KeyError("a secret")], __name__="lookup")
+        with self.assertLogs("unibus"):
+            await self.job.run(using(tool))
+        errors = [event.error for event in self.job._attempt.events if event.kind == "fail"]
+        self.assertEqual(["secret" in error for error in errors], [False])
+
+    @asynchronous
     async def test_model_learns_why_a_tool_has_ended(self) -> None:
         def closed() -> None:
             raise unibus.RetryAfterError("busy", "Closed today.", 86_400)

@@ -94,6 +94,8 @@ class CallScope:
                     free.append(number)
                     if (stored := await self.run.stored_text(f"{stem} {number}")) in (digest, None):
                         break
+            if len(free) > 1:
+                self.run.allow_other_agents()
             if not stored and len(free) > 1:
                 number = number if self._has_recognized else free[0]
                 guess = "a new agent, whose calls all run" if self._has_recognized else "the next stored agent, whose calls it takes"
