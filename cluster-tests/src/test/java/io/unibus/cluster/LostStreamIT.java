@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.ClientListener;
+import io.unibus.client.From;
 import io.unibus.client.Identity;
+import io.unibus.client.MessageLoss;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
@@ -19,6 +22,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -74,6 +78,62 @@ final class LostStreamIT {
                 HangLimit.DURATION,
                 () -> cluster.nodes().stream().allMatch(DamageReports::showsNone));
         assertThat(DamageReports.logged(cluster)).noneMatch(line -> line.contains(deleted.value()));
+    }
+
+    @Test
+    void savedReaderSkipsNothingThatFollowsALostHistory() throws IOException {
+        scenario.expectError("is damaged on this node's disk: " + LOST);
+        Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
+        ClusterNode first = cluster.node(1);
+        cluster.awaitReplicas(3);
+        List<String> read = new CopyOnWriteArrayList<>();
+        List<MessageLoss> losses = new CopyOnWriteArrayList<>();
+        RoomId id;
+        try (UnibusClient client = connectWithState(first, losses)) {
+            BusRoom room = client.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(KEPT));
+            id = room.id();
+            room.subscribe(From.saved("reader"), message -> read.add(message.text()));
+            publish(room, "old 1", "old 2");
+            Await.until("the old messages", HangLimit.DURATION, () -> read.size() == 2);
+            cluster.awaitSafeToStop(first);
+        }
+        cluster.stop();
+        for (ClusterNode node : cluster.nodes()) {
+            deleteFolders(node, id);
+        }
+        cluster.start();
+        cluster.awaitReady();
+        Await.until("the loss", HangLimit.DURATION, () -> run(1, first, "verify").contains("No whole copy is left"));
+        assertThat(run(0, first, "verify", "--accept-loss")).contains("Accepted loss");
+
+        try (UnibusClient client = connectWithState(first, losses)) {
+            BusRoom room = client.room(id);
+            publish(room, "new 1", "new 2", "new 3");
+            room.subscribe(From.saved("reader"), message -> read.add(message.text()));
+            Await.until("the new messages", HangLimit.DURATION, () -> read.contains("new 3"));
+        }
+
+        assertThat(read).containsExactly("old 1", "old 2", "new 1", "new 2", "new 3");
+        assertThat(losses).extracting(MessageLoss::cause).contains(MessageLoss.Cause.ROLLED_BACK);
+    }
+
+    private UnibusClient connectWithState(ClusterNode node, List<MessageLoss> losses) {
+        return UnibusClient.builder(node.url())
+                .identity(ALICE)
+                .state(scenario.directory("state"))
+                .listener(new ClientListener() {
+                    @Override
+                    public void onLoss(MessageLoss loss) {
+                        losses.add(loss);
+                    }
+                })
+                .connect();
+    }
+
+    private static void publish(BusRoom room, String... texts) {
+        for (String text : texts) {
+            assertThat(room.publish(text)).succeedsWithin(HangLimit.DURATION);
+        }
     }
 
     private static UnibusClient connect(ClusterNode node) {
