@@ -9,7 +9,6 @@ import io
 import json
 import os
 import re
-import sqlite3
 import tempfile
 import textwrap
 from datetime import datetime, timezone
@@ -179,12 +178,13 @@ class GuidesTest(BusTest):
         self.assertEqual((await FakeJob("").run(quote)).text, "12 EUR")
 
     @asynchronous
-    async def test_transactions_inside_steps(self) -> None:
-        with contextlib.closing(sqlite3.connect(":memory:")) as database:
-            database.execute("CREATE TABLE bookings (job, amount)")
-            await FakeJob("").run(await Guide("job-steps.md", database=database).handler("transfer"))
-            database.rollback()
-            self.assertEqual(database.execute("SELECT amount FROM bookings").fetchall(), [(-10,), (10,)])
+    async def test_saga_undoes_only_after_the_last_try(self) -> None:
+        for failures, refunds in (4, 0), (5, 1):
+            ship, refund = AsyncMock(side_effect=[*[ConnectionError()] * failures, None]), AsyncMock(return_value=None)
+            order = await Guide("job-steps.md", charge=AsyncMock(return_value=None), ship=ship, refund=refund).handler("order")
+            with self.assertRaises(Exception) if refunds else contextlib.nullcontext():
+                await FakeJob("").run(order)
+            self.assertEqual((ship.await_count, refund.await_count), (5, refunds))
 
     @asynchronous
     async def test_reminder_and_first_of_two(self) -> None:
