@@ -42,7 +42,11 @@ final class RouteReturnIT {
     void routesToANodeOfTheLastReleaseReturn() {
         Path released = ReleasedTree.provide(scenario.unibus()).resolve("node/target/unibus.jar");
         Cluster cluster = prepare(3);
-        cluster.node(2).install(released);
+        cluster.nodes().forEach(node -> node.install(released));
+        cluster.start();
+        cluster.awaitReady();
+        cluster.stop();
+        cluster.others(cluster.node(2)).forEach(node -> node.install(Unibus.jar()));
         formAndCut(cluster);
     }
 
