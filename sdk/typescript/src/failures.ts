@@ -4,6 +4,8 @@ import { CallError, PermanentError, UnibusError } from './errors.js';
 
 const MAX_LENGTH = 2000;
 const MAX_CAUSES = 8;
+/** A getter can make causes without end. */
+const MAX_MEMBERS = 10_000;
 
 const wrongArguments = new WeakSet<object>();
 
@@ -30,6 +32,35 @@ export function textOf(error: unknown, describe: (error: unknown) => string = St
   } catch {
     return typeof error;
   }
+}
+
+/** Leaves out the message, which may hold secrets of the worker. */
+export function classOf(error: unknown): string {
+  return textOf(error, () => (error instanceof Error ? error.name : typeof error));
+}
+
+/** Is `instanceof` for whatever was thrown. A revoked proxy throws even at that. */
+export function isOfClass(error: unknown, type: abstract new (...given: never[]) => Error): boolean {
+  try {
+    return error instanceof type;
+  } catch {
+    return false;
+  }
+}
+
+/** Returns an error with its causes and the members of its groups. */
+export function causesOf(error: unknown): Set<unknown> {
+  const all = new Set([error]);
+  for (const each of all) {
+    if (all.size > MAX_MEMBERS) break;
+    try {
+      if (each instanceof Error && each.cause !== undefined) all.add(each.cause);
+      if (each instanceof AggregateError && Array.isArray(each.errors)) for (const member of each.errors) all.add(member);
+    } catch {
+      // a getter of the program has thrown
+    }
+  }
+  return all;
 }
 
 export function shortened(text: string, length = MAX_LENGTH): string {

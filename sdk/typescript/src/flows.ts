@@ -109,7 +109,10 @@ export function flowsOf(
     if (names.some((name) => typeof name !== 'string'))
       throw wrongArgument(new TypeError('A join takes the children that spawn gives: await each spawn'));
     const wait = checked(options);
-    return names.length === 0 ? [] : await currentRun().wait(`join ${names[0]}`, 'join', (stored) => queue.join(stored, names, wait));
+    if (names.length === 0) return [];
+    const run = currentRun();
+    const name = run.firstNoted(names.map((each) => `join ${each}`)) ?? `join ${names[0]}`; // a replay may give them in another order
+    return await run.wait(name, 'join', (stored) => queue.join(stored, names, wait));
   };
   const waitForSignal = async (name: string, options?: SignalOptions) => {
     const wait = { ...checked(options), allow: Array.isArray(options?.allow) ? [...options.allow] : options?.allow };

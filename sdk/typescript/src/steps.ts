@@ -5,23 +5,33 @@ import { wrongArgument } from './failures.js';
 import type { Poll } from './run/host.js';
 import type { RunOperation } from './run/operation.js';
 import type { StepRun, ValueStore } from './run/run.js';
+import { type FailedTry, isWorthAnotherTry, MAX_ATTEMPTS, StepTries } from './run/tries.js';
 import type { Schema } from './schema.js';
 import { findOutcome, storeFailure, storeValue } from './stepvalues.js';
 import { deferred, handled, LONGEST_TIMER_MS, onAbort } from './waiting.js';
 
 export interface StepOptions {
   /**
-   * Stores an error of the work too, unless it is a {@link RetryAfterError}, so that a replay does not try it again.
+   * How often the work is tried, from 1 to 1,000; 1 by default. The handler gets only the last error, or a {@link PermanentError} at once.
+   * The pauses in between are like sleeps, and use up neither the job's attempts nor more than a few of its steps.
+   */
+  attempts?: number | undefined;
+  /** The first pause between two tries; 1,000 by default. It doubles up to an hour, unless a {@link RetryAfterError} gives its own. */
+  backoffMs?: number | undefined;
+  /** Says that the step rests on no other, and no other on it. It then makes no error final, and a replay may add it or leave it out. */
+  independent?: boolean | undefined;
+  /**
+   * Stores the last error of the work as its value is, unless it is a {@link RetryAfterError}.
    * Each run then gets a {@link PermanentError} with the same code and message, which all members can read.
    */
   keepFailure?: boolean | undefined;
-  /** Gives up the work after this time, and keeps a {@link PermanentError} with the code `step-timeout`. The work may contain no wait. */
+  /** Gives up a try after this time. The last keeps a {@link PermanentError} with the code `step-timeout`. The work may contain no wait. */
   timeoutMs?: number | undefined;
   /** A step with a schema gives what that schema reads. */
   type?: undefined;
 }
 
-type AnyStepOptions<T> = { type?: Schema<T> | undefined; keepFailure?: boolean | undefined; timeoutMs?: number | undefined };
+type AnyStepOptions<T> = Omit<StepOptions, 'type'> & { type?: Schema<T> | undefined };
 
 /** What a handler can store in its queue. */
 export interface JobSteps {
@@ -37,18 +47,35 @@ export interface JobSteps {
   step<T>(
     name: string,
     work: (signal: AbortSignal) => unknown,
-    options: { type: Schema<T>; keepFailure?: boolean | undefined; timeoutMs: number },
+    options: {
+      type: Schema<T>;
+      attempts?: number | undefined;
+      backoffMs?: number | undefined;
+      independent?: boolean | undefined;
+      keepFailure?: boolean | undefined;
+      timeoutMs: number;
+    },
   ): Promise<T>;
   /**
    * Gives the stored value of a step, or calls `work` and stores its value. Each further use of a name is a new step.
    * The value is a `Uint8Array`, a JSON value or `undefined`. Others, such as a `Date`, would not come back the same, and are refused.
+   *
+   * An error that the handler lets pass fails the attempt, and the step is tried again.
+   * An error after which another step has run is final, and each replay throws it again.
    */
   step<T>(name: string, work: () => T | PromiseLike<T>, options?: StepOptions): Promise<T extends Uint8Array ? Uint8Array : T>;
   /** Runs a step, and gives its stored value as a schema reads it. */
   step<T>(
     name: string,
     work: () => unknown,
-    options?: { type: Schema<T>; keepFailure?: boolean | undefined; timeoutMs?: number | undefined },
+    options?: {
+      type: Schema<T>;
+      attempts?: number | undefined;
+      backoffMs?: number | undefined;
+      independent?: boolean | undefined;
+      keepFailure?: boolean | undefined;
+      timeoutMs?: number | undefined;
+    },
   ): Promise<T>;
   /**
    * Waits for a time, and frees the worker's slot at no cost of an attempt. After 5 s in which the handler only waits, or at once with
@@ -81,13 +108,17 @@ export function stepsOf(queue: StepStore, currentRun: () => StepRun): JobSteps {
     async step<T>(name: string, work: Work, options: AnyStepOptions<T> = {}) {
       if (typeof work !== 'function')
         throw wrongArgument(new TypeError(`The step '${name}' needs a function, not its result: write () => ...`));
-      if (options.timeoutMs !== undefined && !isDuration(options.timeoutMs))
-        throw wrongArgument(new RangeError(`The option timeoutMs cannot be ${options.timeoutMs}`));
-      const run = currentRun();
-      return await run.step<T>(name, async (step) => {
+      checkOptions(options);
+      const [run, tries] = [currentRun(), new StepTries(options.attempts, options.backoffMs)];
+      const tryOnce = async (step: RunOperation) => {
         const found = await findOutcome(run, step, options.type);
-        if (!found) return await newOutcome(run, step, work, options);
+        if (!found) return await newOutcome(run, step, work, options, tries);
         return found instanceof PermanentError ? found : found.value;
+      };
+      return await run.step<T>(name, tryOnce, {
+        tries,
+        isIndependent: Boolean(options.independent),
+        keepsFailure: Boolean(options.keepFailure),
       });
     },
   };
@@ -97,15 +128,28 @@ function isDuration(ms: number): boolean {
   return Number.isFinite(ms) && ms >= 0;
 }
 
-async function newOutcome<T>(run: StepRun, step: RunOperation, work: Work, options: AnyStepOptions<T>): Promise<T | PermanentError> {
-  const { type, keepFailure = false, timeoutMs } = options;
+function checkOptions({ attempts = 1, backoffMs = 0, timeoutMs = 0 }: AnyStepOptions<unknown>): void {
+  if (!isDuration(timeoutMs)) throw wrongArgument(new RangeError(`The option timeoutMs cannot be ${timeoutMs}`));
+  if (!isDuration(backoffMs)) throw wrongArgument(new RangeError(`The option backoffMs cannot be ${backoffMs}`));
+  if (!Number.isInteger(attempts) || attempts < 1 || attempts > MAX_ATTEMPTS)
+    throw wrongArgument(new RangeError(`A step has 1 to ${MAX_ATTEMPTS} attempts, not ${attempts}`));
+}
+
+async function newOutcome<T>(
+  run: StepRun,
+  step: RunOperation,
+  work: Work,
+  { type, timeoutMs }: AnyStepOptions<T>,
+  tries: StepTries,
+): Promise<T | PermanentError | FailedTry> {
   const { failures, abort } = run;
-  step.keepsFailure = keepFailure;
   let value: unknown;
   try {
     value = await (timeoutMs === undefined ? work() : workInTime(step, work, timeoutMs, abort.signal));
   } catch (error) {
-    const isKept = step.timeout?.aborted || (keepFailure && !(error instanceof RetryAfterError));
+    const failed = tries.hasNext && (step.timeout?.aborted || isWorthAnotherTry(error)) && (await run.endTry(step, tries, error));
+    if (failed) return failed;
+    const isKept = step.timeout?.aborted || (step.keepsFailure && !(error instanceof RetryAfterError));
     const isFinal = isKept && !abort.signal.aborted && !failures.fatal;
     run.endWork(step, { isFinal });
     if (!isFinal) {

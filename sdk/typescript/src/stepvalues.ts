@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { LOADED_BYTES } from './contents.js';
 import { CallError, PermanentError, UnibusError } from './errors.js';
-import { failureText, isWrongArgument, keptError, textOf } from './failures.js';
+import { classOf, failureText, isWrongArgument, keptError } from './failures.js';
 import { JSON_TYPE } from './json.js';
 import { storable } from './returned.js';
 import { storedName } from './run/names.js';
@@ -96,11 +96,6 @@ function forJob(name: string, cause: unknown): CallError {
     return new (NEVER_STORED.includes(cause.code) ? PermanentError : CallError)(cause.code, cause.message, { cause });
   }
   return new CallError('failed', `The outcome of the step '${name}' cannot be stored or read: ${classOf(cause)}`, { cause });
-}
-
-/** Leaves out the message, which may hold secrets of the worker. */
-function classOf(error: unknown): string {
-  return textOf(error, () => (error instanceof Error ? error.name : typeof error));
 }
 
 export function encodeStep(name: string, value: unknown, isTyped = false): Body {

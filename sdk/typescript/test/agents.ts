@@ -122,7 +122,7 @@ test('equal calls of a tool have their own approvals and keys, which last throug
 
   assert.deepEqual(await resultsOf(job, pay, pay, pay), ['Paid', 'Paid', 'Error: Declined. Enough.']);
   assert.deepEqual([keys.size, job.asked.length], [2, 3]);
-  for (const call of warn.mock.calls) assert.doesNotMatch(call.arguments[0], /has not repeated/);
+  for (const call of warn.mock.calls) assert.doesNotMatch(call.arguments[0], / pace/);
 });
 
 test('a large result of a tool reaches the model, but not the conversation', async () => {

@@ -76,12 +76,12 @@ test('branches: a native time-out around a step has one outcome', async () => {
   assert.equal(await effectsOf(handler), 'refund');
 });
 
-test('branches: a native time-out that fails the attempt is not repeated', async () => {
+test('branches: a native time-out that fails the attempt after an independent step is not repeated', async () => {
   const fake = new FakeJob('');
   const gate = new AbortController();
   const handler = async ({ step }: WorkerJob) => {
     if (await Promise.race([step('slow', () => once(gate.signal, 'abort').then(Boolean)), pause(100, false)])) return 'done';
-    await step('log', () => gate.abort());
+    await step('log', () => gate.abort(), { independent: true });
     throw new Error('Timed out');
   };
   await assert.rejects(fake.run(handler), /Timed out/);
@@ -126,7 +126,8 @@ test('branches: the first of two questions wins, and the other is withdrawn', as
   assert.deepEqual([await effectsOf(handler, fake), fake.asked.length], ['yes', 2]);
 });
 
-test('branches: withdrawing a question that had ended fails the attempt, whoever catches it', async () => {
+test('branches: withdrawing a question that had ended leaves the job stuck, whoever catches it', async (t) => {
+  t.mock.method(console, 'warn', () => {});
   const fake = new FakeJob('');
   await effectsOf(({ ask }) => ask('a', 'Pay?', { timeoutMs: 1 }), fake);
   await assert.rejects(

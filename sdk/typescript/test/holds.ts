@@ -1,4 +1,4 @@
-// For how long a replay holds an outcome for events that stay away. The pasts are so old that an unbounded hold outlasts the test.
+// For how long a replay holds an outcome for events that stay away. The pasts are so old that a hold in vain outlasts the test.
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WorkerJob } from 'unibus';
@@ -9,23 +9,29 @@ import { linesOf, type Past } from './scripted.js';
 const HOUR = 3_600_000;
 const HOLD = ['runs.note held true', 'runs.note held false'];
 
+const PACED = ['runs.note pace', 'runs.save', 'runs.park', 'cancel'];
+
 /**
- * Makes a past whose steps are stored if they have an `end`. `+a` begins, `-a` ends, `!a` fails, and a number lets milliseconds pass.
- * `+a<b` is a beginning that has the id of `b` in `counts`.
+ * Makes a past whose steps are stored if they have an `end`. `+a` begins, `-a` ends, and `!a` fails without an error.
+ * A number lets milliseconds pass. A beginning is prompt unless it follows a number.
  */
 function pastOf(...script: (string | number)[]): Past {
   const past: Past = { steps: ['other'], events: [] };
   let ageMs = HOUR;
   for (const item of script) {
     if (typeof item === 'number') ageMs += item;
-    for (const word of typeof item === 'string' ? item.split(' ') : []) {
-      const [name, other] = word.slice(1).split('<');
+    for (const [place, word] of (typeof item === 'string' ? item.split(' ') : []).entries()) {
       const kind = { '+': 'begin', '-': 'end' }[word.charAt(0)] ?? 'fail';
-      past.events.push({ kind, use: `1 ${name}`, age_ms: ageMs, ...(other && { counts: `1 ${other}` }) });
-      if (word.startsWith('-')) past.steps.push(word.slice(1));
+      past.events.push({ kind, use: `1 ${word.slice(1)}`, age_ms: ageMs, ...(kind === 'begin' && { role: 'binds', prompt: place > 0 }) });
+      if (kind === 'end') past.steps.push(word.slice(1));
     }
   }
   return past;
+}
+
+/** Gives a past as 0.7.0 would have noted it. */
+function asOld({ steps, events }: Past): Past {
+  return { steps, events: events.map(({ kind, use, age_ms }) => ({ kind, use, age_ms })) };
 }
 
 /** Gives what a replay says and logs, except its reads. */
@@ -41,56 +47,82 @@ function inTurn(...names: string[]): (job: WorkerJob) => Promise<string> {
   };
 }
 
-test('holds: a step in order is held as long as it first took, and then its batch is free', async () => {
-  const lines = await replayOf(pastOf('+a +b +c', 20, '-a', HOUR, '-b -c'), inTurn('a', 'b', 'c'));
-  assert.deepEqual(lines, [...HOLD, 'finish done']);
+test('holds: no step is held for prompt events', async () => {
+  assert.deepEqual(await replayOf(pastOf('+a +b +c', 20, '-a', HOUR, '-b -c'), inTurn('a', 'b', 'c')), ['finish done']);
 });
 
-test('holds: a branch that pauses for less than its rival first took keeps its win', async () => {
-  const lines = await replayOf(pastOf('+slow +fast -fast', HOUR, '-slow'), ({ step }) =>
-    Promise.race([step('slow', String), pause(1200).then(() => step('fast', String))]),
+test('holds: a branch that pauses keeps its win, also in a past of 0.7.0', async () => {
+  const past = pastOf('+slow', 300, '+fast -fast', HOUR, '-slow');
+  const race = ({ step }: WorkerJob) => Promise.race([step('slow', String), pause(300).then(() => step('fast', String))]);
+  for (const each of [past, asOld(past)]) assert.deepEqual(await replayOf(each, race), [...HOLD, 'finish fast']);
+});
+
+test('holds: out of order, a step is not held', async () => {
+  const past = pastOf('+a', 60, '+b +c', HOUR, '-a -b -c');
+  for (const each of [past, asOld(past)]) {
+    const lines = await replayOf(each, (job) => Promise.all([inTurn('a', 'b')(job), job.step('c', String)]));
+    assert.deepEqual(lines, ['finish ["done","c"]']);
+  }
+});
+
+test('holds: a new step waits until an unclosed one has begun again', async () => {
+  const lines = await replayOf(pastOf('+a'), ({ step }) => Promise.all([step('new', String), pause(100).then(() => step('a', String))]));
+  assert.deepEqual(lines.slice(0, 2), HOLD);
+  assert.deepEqual(
+    lines.filter((line) => /^(steps|finish)/.test(line)),
+    ['steps.store new', 'steps.store a', 'finish ["",""]'],
   );
-  assert.deepEqual(lines, [...HOLD, 'finish fast']);
 });
 
-test('holds: out of order, a step is held for a short time however long it took', async () => {
-  const lines = await replayOf(pastOf('+a +b +c', HOUR, '-a -b -c'), (job) => Promise.all([inTurn('a', 'b')(job), job.step('c', String)]));
-  assert.deepEqual(lines, [...HOLD, 'finish ["done","c"]']);
-});
-
-test('holds: a late beginning keeps the hold of a step in order, but not out of order', async () => {
-  const late = await replayOf(pastOf('+a', 60, '+b -b -a'), ({ step }) =>
-    Promise.race([step('a', String), pause(300).then(() => step('b', String))]),
-  );
-  assert.equal(late.at(-1), 'finish b');
-
-  const past = pastOf('+a', 60, '+b +c -a -b -c');
-  assert.equal((await replayOf(past, (job) => Promise.all([inTurn('a', 'b')(job), job.step('c', String)]))).at(-1), 'finish ["done","c"]');
-});
-
-test('holds: an unclosed step notes one second beginning after a new one', async () => {
-  const past = pastOf('+b -b +a +c +c');
-  const lines = await replayOf(past, ({ step }) => Promise.all(['new', 'a', 'b', 'c'].map((name) => step(name, String))));
-  assert.match(lines.join(), /runs\.note begin 1 new, begin 1 a(?!, begin)/);
-});
-
-test('holds: a step is not held for those that have overtaken it', async () => {
-  assert.deepEqual(await replayOf(pastOf('+a', 60, '+b', HOUR, '-b +a<b -a'), inTurn('a', 'b')), ['finish done']);
-});
-
-test('holds: an overtaken step still waits for the timer of an earlier run', async () => {
-  const lines = await replayOf(pastOf('+a', 60, '+b -b +new -new +a<new -a'), async ({ step }) => {
+test('holds: a step with a second beginning of 0.7.0 still waits for the timer of an earlier run', async () => {
+  const lines = await replayOf(asOld(pastOf('+a', 60, '+b -b +new -new +a -a')), async ({ step }) => {
     await step('new', String);
     return Promise.race([step('a', String), pause(300).then(() => step('b', String))]);
   });
   assert.equal(lines.at(-1), 'finish b');
 });
 
-test('holds: a beginning that directly follows a repeated outcome is not late', async () => {
-  assert.deepEqual(await replayOf(pastOf('+a +b -a', 60, '+c<a -c -b'), inTurn('b', 'a', 'c')), [...HOLD, 'finish done']);
+test('holds: a timer that only the hold lets fire starts nothing, and the job is replayed at its first pace', async () => {
+  const past = pastOf('+prepare', 7000, '-prepare +card', 1000, '+remind -remind');
+  past.steps.push('card');
+  const reactions = [({ step }: WorkerJob) => step('invoice', String), () => Promise.reject(new Error('Timed out')), () => 'late'];
+  for (const react of reactions) {
+    const lines = await replayOf(past, async (job) => {
+      await job.step('prepare', String);
+      return await Promise.race([job.step('card', String), pause(100).then(() => react(job))]);
+    });
+    assert.match(lines[1] ?? '', /is replayed once more, at its first pace, since a replay has (begun 'invoice'|ended) during a hold/);
+    assert.deepEqual(lines.slice(2), ['runs.note held false', ...PACED]);
+  }
 });
 
-test('holds: a timer that leads to a stored step and then to a new one fires in each replay', async () => {
+test('holds: one that lasts 5 s longer than its step first took leads to a paced replay', async () => {
+  const lines = await replayOf(pastOf('+card', 10, '+remind -remind -card'), ({ step }) => step('card', String));
+  assert.match(lines[1] ?? '', /held 'card' for longer than it first took/);
+  assert.deepEqual(lines.slice(2), ['runs.note held false', ...PACED]);
+});
+
+test('holds: in a paced replay, each step takes as long as it first took', async () => {
+  const past = pastOf('+stock', HOUR, '-stock');
+  past.events.push({ kind: 'pace', use: '', age_ms: 0 });
+  assert.equal((await replayOf(past, ({ step }) => Promise.race([step('stock', String), pause(100, 'late')]))).at(-1), 'finish late');
+});
+
+test('holds: none is for a step that got its permit from another job', async () => {
+  const [first, second] = [new FakeJob(''), new FakeJob('')];
+  const permit = first.run(({ step }) => step('other', () => pause(50, '')));
+  let runs = 0;
+  await second.run(async (job) => {
+    const { step, sleep } = job;
+    if (++runs === 1) await Promise.all([step('a', () => pause(100, '')), permit.then(() => step('b', String))]);
+    else await inTurn('a', 'b')(job);
+    await sleep('replay', 1);
+  });
+  assert.equal(runs, 2);
+});
+
+test('holds: a timer that leads to a stored step and then to a new one still wins in a replay', async (t) => {
+  t.mock.method(console, 'warn', () => {});
   const winners: string[] = [];
   await new FakeJob('').run(async (job) => {
     if (winners.length === 0) {
@@ -106,21 +138,21 @@ test('holds: a timer that leads to a stored step and then to a new one fires in 
     await work;
     await job.sleep('second replay', 1);
   });
-  assert.deepEqual(winners, ['none', 'timer', 'timer']);
+  assert.deepEqual([winners[1], winners.at(-1)], ['timer', 'timer']);
 });
 
-test('holds: out of order, a stored step without a closing waits only briefly for a late beginning', async () => {
-  const past = pastOf(-HOUR, '+a', 60, '+b -b');
+test('holds: out of order, a stored step without a closing is not held', async () => {
+  const past = pastOf('+a', 60, '+b -b');
   past.steps.push('a');
   const lines = await replayOf(past, (job) => Promise.all([inTurn('a', 'b')(job), job.step('new', String)]));
-  assert.deepEqual(lines, [...HOLD, 'runs.note begin 1 new, end 1 a', 'steps.store new', 'finish ["done",""]']);
+  assert.deepEqual(lines, ['runs.note begin 1 new, end 1 a', 'steps.store new', 'finish ["done",""]']);
 });
 
 test('holds: a timer passes again, although a step of another branch first began just before it', async () => {
-  const lines = await replayOf(pastOf('+slow', 400, '+other +late -late', 20, '-other', HOUR, '-slow'), async ({ step }) => {
+  const lines = await replayOf(pastOf('+slow', 400, '+other', 0, '+late -late', 20, '-other', HOUR, '-slow'), async ({ step }) => {
     const timed = Promise.race([step('slow', String), pause(400, 'late')]);
-    await step('other', String);
-    return step(await timed, () => 'new');
+    const [, winner] = await Promise.all([step('other', String), timed.then((name) => step(name, () => 'new'))]);
+    return winner;
   });
   assert.equal(lines.at(-1), 'finish late');
 });
@@ -128,7 +160,7 @@ test('holds: a timer passes again, although a step of another branch first began
 test('holds: a deadline over two steps passes again, although it first did so just after the second had begun', async () => {
   for (const past of [
     pastOf('+a', 600, '-a +b', 10, '+late -late', 20, '-b'),
-    pastOf('+b +a', 600, '-a +b<a', 10, '+late -late', 20, '-b'),
+    asOld(pastOf('+b +a', 600, '-a +b', 10, '+late -late', 20, '-b')),
   ]) {
     const lines = await replayOf(past, async (job) =>
       job.step(await Promise.race([inTurn('a', 'b')(job), pause(610, 'late')]), () => 'new'),
@@ -137,25 +169,21 @@ test('holds: a deadline over two steps passes again, although it first did so ju
   }
 });
 
-test('holds: a step that never ended works after a short hold', async () => {
+test('holds: a step that never ended is not held for prompt events', async () => {
   const lines = await replayOf(pastOf('+a +b -b'), inTurn('a', 'b'));
-  assert.deepEqual(lines, [...HOLD, 'steps.store a', 'finish done']);
+  assert.deepEqual(lines, ['steps.store a', 'finish done']);
 });
 
-test('holds: a step that succeeds closes the retry that a crash has left open', async () => {
-  const past = pastOf('+a !a');
-  past.events.push({ kind: 'begin', use: '2 a', age_ms: HOUR });
-  assert.ok((await replayOf(past, inTurn('a', 'b'))).includes('runs.note end 2 a, begin 1 b'));
+test('holds: nothing waits for the later tries of a step that failed with 0.7.0 and now succeeds', async () => {
+  const past = asOld(pastOf('+a +b !a'));
+  past.events.push({ kind: 'begin', use: '2 a', age_ms: HOUR }, { kind: 'end', use: '1 b', age_ms: HOUR });
+  past.steps.push('b');
+  const lines = await replayOf(past, ({ step }) => Promise.all([step('a', String), step('b', String)]));
+  assert.deepEqual(lines, ['steps.store a', 'finish ["","b"]']);
 });
 
-test('holds: a failed step that now succeeds frees its batch', async () => {
-  const lines = await replayOf(pastOf('+a +b !a +c', HOUR, '-b -c'), (job) => Promise.all([job.step('a', String), inTurn('b', 'c')(job)]));
-  assert.deepEqual(lines, ['steps.store a', 'finish ["","done"]']);
-});
-
-test('holds: a wait in order keeps its hold in a freed batch', async () => {
-  const past = pastOf('+nap +a +b -a -b +c -c -nap');
-  const lines = await replayOf(past, (job) => {
+test('holds: a wait is held for a branch that pauses', async () => {
+  const lines = await replayOf(pastOf('+nap +a +b -a -b', 300, '+c -c -nap'), (job) => {
     const steps = inTurn('a', 'b')(job).then(() => pause(300).then(() => job.step('c', String)));
     return Promise.race([job.sleep('nap', 1), steps]);
   });

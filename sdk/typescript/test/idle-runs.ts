@@ -97,11 +97,9 @@ test('idle runs: those that go on stay within the concurrency of each program', 
   for (const job of jobs) assert.equal((await job.result()).text, '1');
 });
 
-test('idle runs: a replay reads several pages in any order, and warns of a step that it leaves out', async () => {
-  const lines: string[] = [];
-  await using bus = await open({ log: (line) => lines.push(line) });
-  const queue = await bus.createRoom('idle.pages', QUEUE);
-  await queue.work('pages', async ({ step, attempt }) => {
+test('idle runs: a replay reads several pages in any order, and may leave out a step', async () => {
+  const queue = await alice.createRoom('idle.pages', QUEUE);
+  await using _ = await queue.work('pages', async ({ step, attempt }) => {
     let ends = '';
     for (const name of attempt === 1 ? 'abcdefghijkl' : 'kaebjcidhfg') {
       ends += (await step(name, () => `${name}${attempt}`.repeat(50_000))).slice(-2);
@@ -111,7 +109,6 @@ test('idle runs: a replay reads several pages in any order, and warns of a step 
   });
 
   assert.equal((await (await queue.submit('pages')).result()).text, 'k1a1e1b1j1c1i1d1h1f1g1');
-  assert.match(lines.join('\n'), /without its stored step 'l'/);
 });
 
 test('idle runs: with parkAtOnce, the concurrency bounds the living handlers', async () => {

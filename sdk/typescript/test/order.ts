@@ -1,6 +1,7 @@
 // What a run says to a scripted gateway, also after a worker in another language.
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { WorkerJob } from 'unibus';
 import { test } from './fixture.js';
 import { type Event, linesOf, NEW } from './scripted.js';
 
@@ -28,12 +29,43 @@ test('order: stored steps without events follow the ledger', async () => {
   assert.equal(lines.at(-1), 'finish b');
 });
 
-test('order: an operation that stays away is skipped with a warning, unless it was loose', async () => {
-  for (const loose of [false, true]) {
-    const events = [event('begin', 'a'), event('begin', 'gone', { loose }), event('end', 'gone'), event('end', 'a')];
+test('order: a step that stays away holds the job up only if it binds', async () => {
+  for (const fields of [{}, { role: 'binds', loose: true }, { role: 'free' }, { role: 'binds' }]) {
+    const events = [event('begin', 'a'), event('begin', 'gone', fields), event('end', 'gone'), event('end', 'a')];
     const lines = await linesOf({ steps: ['gone', 'a'], events }, ({ step }) => step('a', String).then(() => step('b', String)));
-    assert.equal(/has not repeated 'gone'.*skip 1 gone/.test(lines.join()), !loose);
+    const binds = fields.role === 'binds' && !fields.loose;
+    assert.deepEqual([lines.includes('steps.store b'), /at its first pace.*'b' without 'gone'/.test(lines.join())], [!binds, binds]);
   }
+});
+
+test('order: a stuck job takes no further step for its mark', async () => {
+  const events = [event('begin', 'a', { role: 'binds' }), event('end', 'a'), { kind: 'pace', use: '', age_ms: 0, counts: '1 b' }];
+  const lines = await linesOf({ steps: ['a'], events }, ({ step }) => step('b', String).catch(() => 'caught'));
+  assert.match(lines.slice(3).join(), /^runs\.park a replay has begun 'b' without 'a', .* independent[^,]*, [^,]*,cancel$/);
+});
+
+test('order: an error is saved before its fallback starts, but not before another try', async () => {
+  const fail = () => Promise.reject(new Error());
+  const after = (name: string) => linesOf(NEW, ({ step }) => step('a', fail).catch(() => step(name, String)));
+  assert.deepEqual(await after('b'), ['runs.note begin 1 a, fail 1 a, begin 1 b', 'runs.save', 'steps.store b', 'finish']);
+  assert.deepEqual(await after('a'), ['runs.note begin 1 a, fail 1 a, begin 2 a', 'steps.store a', 'finish']);
+  assert.deepEqual(await linesOf(NEW, ({ step }) => step('a', fail)), ['finish failed']);
+});
+
+test('order: an error that cannot be restored leaves the job stuck, whoever catches it', async () => {
+  const events = [event('begin', 'card', { role: 'binds' }), event('fail', 'card', { error: '{"python":"bank:Declined"}' })];
+  const lines = await linesOf({ steps: ['other'], events }, ({ step }) => step('card', String).catch(() => step('invoice', String)));
+  assert.match(lines.join(), /^runs\.past,runs\.park the error of 'card' cannot be replayed.*,cancel$/);
+});
+
+test('order: a kept error of 0.7.0 is thrown again, and a value wins over an error that an old worker has ignored', async () => {
+  const pay = ({ step }: WorkerJob) => step('card', String).catch(({ code, delayMs }) => `${code} ${delayMs}`);
+  const kept = [event('begin', 'card'), event('fail', 'card'), event('keep', 'card', { error: '70\nbusy\nLater' })];
+  assert.equal((await linesOf({ steps: ['other'], events: kept }, pay)).at(-1), 'finish busy 70');
+
+  const failed = [event('begin', 'card', { role: 'binds' }), event('fail', 'card', { error: '{"code":"no","message":""}' })];
+  const events = [...failed, event('begin', 'invoice', { role: 'binds' }), event('end', 'invoice')];
+  assert.equal((await linesOf({ steps: ['invoice', 'card'], events }, pay)).at(-1), 'finish card');
 });
 
 test('order: a step that was cancelled does not start again', async () => {

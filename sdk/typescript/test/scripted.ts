@@ -5,8 +5,24 @@ import { createInterface } from 'node:readline';
 import type { WorkerJob } from 'unibus';
 import { open, socketPath, until } from './fixture.js';
 
-export type Event = { kind: string; use: string; age_ms: number; loose?: boolean; counts?: string };
-type Params = { name?: string; text?: string; events?: Event[]; held?: boolean; error?: { code: string; permanent?: boolean } };
+export type Event = {
+  kind: string;
+  use: string;
+  age_ms: number;
+  loose?: boolean;
+  role?: string;
+  prompt?: boolean;
+  counts?: string;
+  error?: string;
+};
+type Params = {
+  name?: string;
+  text?: string;
+  events?: Event[];
+  held?: boolean;
+  stuck?: string;
+  error?: { code: string; permanent?: boolean };
+};
 export type Past = { steps: string[]; events: Event[] };
 
 export const LIMITS = {
@@ -18,7 +34,7 @@ export const LIMITS = {
   waiting_bytes: 4096,
   waiting_results: 16,
 };
-const HELLO = { protocol: 1, version: '0.7.0', limits: LIMITS };
+const HELLO = { protocol: 1, version: '0.8.0', limits: LIMITS };
 const NOT_UPGRADED = { message: '', data: { code: 'queue-not-upgraded' } };
 export const NEW: Past = { steps: [], events: [] };
 
@@ -41,13 +57,14 @@ export async function linesOf(past: Past, handler: (job: WorkerJob) => unknown):
     const say = (message: object) => socket.write(`${JSON.stringify(message)}\n`);
     createInterface(socket).on('line', (line) => {
       const { id, method, params = {} } = JSON.parse(line);
-      const { name, text, events, held, error }: Params = params;
+      const { name, text, events, held, stuck, error }: Params = params;
       const detail =
         name ??
         text ??
+        stuck ??
         (error?.permanent ? `${error.code} permanent` : error?.code) ??
         (held === undefined ? undefined : `held ${held}`) ??
-        events?.map(({ kind, use }) => `${kind} ${use}`).join(', ') ??
+        events?.map(({ kind, use }) => `${kind} ${use}`.trim()).join(', ') ??
         '';
       if (params.stream === 'job' && method !== 'started') lines.push(`${method} ${detail}`.trim());
       if (method === 'work') {

@@ -29,7 +29,7 @@ const RESULTS: Record<string, object> = {
 
 function scriptedGateway(t: TestContext, path = socketPath(randomUUID())) {
   const digest = createHash('sha256').update(SEED).digest('hex');
-  const hello = { protocol: 1, version: '0.7.0', endpoint: 'first', seed_sha256: digest, limits: LIMITS };
+  const hello = { protocol: 1, version: '0.8.0', endpoint: 'first', seed_sha256: digest, limits: LIMITS };
   const methods: string[] = [];
   const connections: Socket[] = [];
   const heldMethods = new Set(['files.read']);
@@ -93,12 +93,12 @@ test('the socket is read as people type it', async (t) => {
 
 test('an old gateway is refused with its version', async (t) => {
   const { env, hello } = scriptedGateway(t);
-  for (const version of ['0.6.0', '0.6.12-SNAPSHOT', '0.2.0']) {
+  for (const version of ['0.7.0', '0.7.12-SNAPSHOT', '0.2.0']) {
     hello.version = version;
-    const message = `The gateway is unibus ${version}, and this package needs 0.7.0 or later: upgrade the gateway`;
+    const message = `The gateway is unibus ${version}, and this package needs 0.8.0 or later: upgrade the gateway`;
     await assert.rejects(open({ env }), { name: 'GatewayError', code: 'gateway-incompatible', message });
   }
-  for (const version of ['0.7.0', '0.8.0-SNAPSHOT', '0.10.0', '1.0.0']) {
+  for (const version of ['0.8.0', '0.8.0-SNAPSHOT', '0.10.0', '1.0.0']) {
     hello.version = version;
     await using bus = await open({ env });
     assert.equal(bus.version, version);

@@ -49,9 +49,8 @@ test('a Map and an object name children by their keys', async () => {
   assert.equal(fake.spawned.map(({ name }) => name).join(), 'a[de],b[da]');
 });
 
-test('a worker advises once, and fails a wrong argument at once', async () => {
-  const lines: string[] = [];
-  await using bus = await open({ log: (line) => lines.push(line), onError() {} });
+test('a worker fails a wrong argument at once', async () => {
+  await using bus = await open({ onError() {} });
   const room = await bus.createRoom('steps.careless', { queue: true, history: SMALL });
   await room.work('careless', async ({ step, sleep, progress, text }) => {
     await assert.rejects(
@@ -68,7 +67,6 @@ test('a worker advises once, and fails a wrong argument at once', async () => {
     await assert.rejects(job.result(), { message: new RegExp(text) });
     assert.equal((await room.job(job.id)).errors?.length, 1);
   }
-  assert.equal(lines.filter((line) => /'parse'.*keepFailure.*catch PermanentError/.test(line)).length, 1);
 });
 
 test('a failure names its job to the listener, and its innermost step in the story', async () => {

@@ -52,8 +52,9 @@ test('a step that has begun finishes beside a failure, but not after a cancel', 
     /429/,
   );
   assert.deepEqual(fake.steps, { a: 1 });
+  const other = new FakeJob('');
   await assert.rejects(
-    fake.run(({ step }) => void step('stuck', () => new Promise(() => fake.cancel()))),
+    other.run(({ step }) => void step('stuck', () => new Promise(() => other.cancel()))),
     { code: 'cancelled' },
   );
 });

@@ -120,7 +120,13 @@ test('a response keeps what handlers decide by, and no credentials', async () =>
   const headers = { 'retry-after': '30', 'set-cookie': 'SECRET' };
   const response = { status: 429, data: { error: 'slow down' }, headers, config };
   const fetched = new Response('body', { status: 503, headers });
-  const error = Object.assign(new Error('busy: {"client_secret":"SECRET"}'), { config, response, fetched, apiKey: 'SECRET', request: { _header: 'SECRET' } });
+  const error = Object.assign(new Error('busy: {"client_secret":"SECRET"}'), {
+    config,
+    response,
+    fetched,
+    apiKey: 'SECRET',
+    request: { _header: 'SECRET' },
+  });
   const restored = again(again(error));
 
   assert.deepEqual(

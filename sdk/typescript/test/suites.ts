@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { packageRoot, test } from './fixture.js';
 
 const LISTS = ['core.ts', 'extended.ts'];
-const WITHOUT_TESTS = ['all.ts', 'fixture.ts', 'list-api.ts', 'scripted.ts', ...LISTS];
+const WITHOUT_TESTS = ['all.ts', 'effects.ts', 'fixture.ts', 'list-api.ts', 'scripted.ts', ...LISTS];
 
 test('either core.ts or extended.ts imports each suite', async () => {
   const folder = join(packageRoot, 'test');

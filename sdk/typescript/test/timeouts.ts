@@ -2,13 +2,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
-import { CallError, PermanentError, type WorkerJob } from 'unibus';
+import type { WorkerJob } from 'unibus';
 import { FakeJob } from 'unibus/testing';
-import { open, SMALL, test } from './fixture.js';
-
-const ADVICE =
-  "A native time-out of an earlier run counts as the outcome of the step 'stock'. " +
-  "Put the time-out inside the step's work, where it is an ordinary failure that each attempt tries again.";
+import { test } from './fixture.js';
 
 /** Runs a step whose work ends only after a native time-out around it, and after `isOver` has aborted. */
 function lateStep({ step }: WorkerJob, name: string, isOver: AbortSignal): Promise<string> {
@@ -34,49 +30,32 @@ test('time-outs: one that the handler has acted on stays when a later one fails 
   assert.deepEqual(effects, ['refund']);
 });
 
-test('time-outs: one that is thrown again is forgotten, although the handler has just begun another step', async () => {
-  const fake = new FakeJob('');
-  const end = new AbortController();
-  const handler = async (job: WorkerJob) => {
-    try {
-      return await lateStep(job, 'stock', end.signal);
-    } catch (error) {
-      await job.step('alert', () => 1);
-      void job.step('metric', () => 1);
-      end.abort();
-      throw error;
-    }
-  };
-  await assert.rejects(fake.run(handler), /Timed out/);
-  assert.equal((await fake.run(handler)).text, 'in time');
+test('time-outs: one that is thrown again after independent steps is forgotten, whenever its step has ended', async () => {
+  for (const endsEarly of [false, true]) {
+    const [fake, end] = [new FakeJob(''), new AbortController()];
+    const handler = async (job: WorkerJob) => {
+      try {
+        return await lateStep(job, 'stock', end.signal);
+      } catch (error) {
+        await job.step('alert', async () => endsEarly && (await pause(20, end.abort())), { independent: true });
+        void job.step('metric', () => 1, { independent: true });
+        end.abort();
+        throw error;
+      }
+    };
+    await assert.rejects(fake.run(handler), /Timed out/);
+    assert.equal((await fake.run(handler)).text, 'in time');
+  }
 });
 
-test('time-outs: an attempt that fails after it has replayed one names the step', async () => {
-  const lines: string[] = [];
-  await using bus = await open({ log: (line) => lines.push(line), onError() {} });
-  const queue = await bus.createRoom('timeouts.advice', { queue: true, history: SMALL });
-  const long = 'x'.repeat(3000);
-  const errors = [new Error(), new Error(), new CallError('long', long), new PermanentError('final', 'Give up')];
-  await queue.work('order', async (job) => {
-    const end = new AbortController();
-    await lateStep(job, 'stock', end.signal).catch(() => job.step('alert', String));
-    end.abort();
-    throw errors[job.attempt - 1];
+test('time-outs: one keeps its effect if the late step ends before the handler acts', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const effects: string[] = [];
+  await new FakeJob('').run(async ({ step, sleep }) => {
+    const action = await Promise.race([step('stock', () => pause(400, 'ship')), pause(50, 'refund')]);
+    await pause(500);
+    await step(action, () => effects.push(action));
+    await sleep('replay', 1);
   });
-  const job = await queue.submit('order', '', { backoffMs: 1 });
-  await assert.rejects(job.result(), { code: 'final', message: 'Give up' });
-
-  assert.deepEqual(
-    (await queue.job(job.id)).errors?.map(({ code, message }) => [code, message]),
-    [
-      ['failed', 'the handler has failed with Error'],
-      ['failed', `the handler has failed with Error\n${ADVICE}`],
-      ['long', `${long.slice(0, 2047 - ADVICE.length)}\n${ADVICE}`],
-      ['final', 'Give up'],
-    ],
-  );
-  assert.deepEqual(
-    lines.filter((line) => line.includes(ADVICE)),
-    [`The job ${job.id} (service order, attempt 4) has failed. ${ADVICE}`],
-  );
+  assert.deepEqual(effects, ['refund']);
 });

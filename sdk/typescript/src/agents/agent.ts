@@ -27,8 +27,8 @@ export function agent<Message = unknown>(reply: AgentReply<Message>, options: Ag
     const other = start.untold.find(({ format }) => format !== terms.format);
     if (other) host.currentRun().warn(`gets only notes on the earlier turns of the format '${other.format}': ${KEEP_FORMAT}`);
     let text = start.turn.said.at(-1)?.text ?? '';
-    if (start.turn.state === 'finished') host.currentRun().expectsReplay = false;
-    else text = await new TurnRun<Message>(job, host, start, terms.recallBytes * (terms.keepBeginning ? 3 / 4 : 1)).answer(reply);
+    if (start.turn.state !== 'finished')
+      text = await new TurnRun<Message>(job, host, start, terms.recallBytes * (terms.keepBeginning ? 3 / 4 : 1)).answer(reply);
     const structured = await host.currentRun().find(STRUCTURED_STEP);
     return structured ? markAsJson(job, structured.text) : text;
   };

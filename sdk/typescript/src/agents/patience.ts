@@ -36,8 +36,6 @@ export async function patientStep<T>(context: TurnContext, name: string, work: (
   const backoff = new Backoff();
   let retries = 0;
   const tryOnce = async () => {
-    // If this try succeeded in a replay, the other tools would wait in vain for the later tries.
-    if (host.currentRun().skipRetriedWork()) throw new RetryAfterError('retried', 'This try has failed in an earlier run', 0);
     try {
       return await work();
     } catch (error) {
@@ -51,7 +49,7 @@ export async function patientStep<T>(context: TurnContext, name: string, work: (
       void job.progress(`${name} was delayed by ${retry.code}`);
       await host.pause(pauseMs);
       void job.progress('');
-      throw retry;
+      throw new RetryAfterError('busy', 'The step is tried again', 0); // this is stored, so it holds nothing of the work's error
     }
   };
   journal.check();

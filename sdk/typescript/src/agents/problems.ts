@@ -1,6 +1,7 @@
 // Reads the errors of models by their shape, since no client of a model is imported.
 import { PermanentError, RetryAfterError } from '../errors.js';
-import { causesOf } from '../run/retries.js';
+import { causesOf } from '../failures.js';
+import { remnants } from '../run/errorwriter.js';
 
 const LOST_CONNECTION = /^(E(CONN|TIMEDOUT|PIPE|AI_AGAIN|NOTFOUND|\w+UNREACH)|UND_ERR_(SOCKET|\w+_TIMEOUT)|APIConnection|TimeoutError)/;
 /** Comes with 429, although the request alone exceeds the tokens of a minute. */
@@ -28,9 +29,8 @@ export function retryAfter(error: unknown): RetryAfterError | undefined {
 }
 
 export function isContextTooLong(error: unknown): boolean {
-  return [...causesOf(error)].some(
-    (cause) => statusOf(cause) === 413 || [LONG_CONTEXT, ABOVE_RATE].some((words) => words.test(wordsOf(cause))),
-  );
+  const whole = [...causesOf(error)].filter((cause) => !remnants.has(Object(cause))); // a replayed error lacks parts of its objects
+  return whole.some((cause) => statusOf(cause) === 413 || [LONG_CONTEXT, ABOVE_RATE].some((words) => words.test(wordsOf(cause))));
 }
 
 /** Returns whether the same request might pass without its images and documents. */

@@ -79,6 +79,7 @@ export class CallScope {
       const stored = await this.context.host.currentRun().find(nameOf(number));
       if (stored && stored.text !== wanted) continue;
       const chosen = stored || this.#hasRecognized ? number : firstFree;
+      if (number > firstFree) this.context.host.currentRun().loosenInside(); // the agents that it passes over may never come
       if (!stored && number > firstFree) {
         const guess = this.#hasRecognized ? 'a new agent, whose calls all run' : 'the next stored agent, whose calls it takes';
         this.context.host.currentRun().warn(`replays '${this.call?.key}' ${CHANGED_AGENT} ${guess}: read what can change inside a step`);

@@ -2,7 +2,7 @@ import process from 'node:process';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 
 /** A test's fake timers must not hold up a run. */
-export const realTimers = { setImmediate, setTimeout, clearTimeout };
+export const realTimers = { nextTick: process.nextTick, setImmediate, setTimeout, clearTimeout };
 
 /** Measures the age of a run. It follows a test's fake clock when that jumps ahead, and real time while that stands still. */
 export class RunClock {

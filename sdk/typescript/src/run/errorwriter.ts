@@ -11,7 +11,8 @@ export const KEPT_HEADER = /retry-after|rate-?limit|request-?id|^content-type$/i
 const SECRET =
   /auth(?!or(?!i[sz]))|token|secret|passw|pwd|credential|cookie|signature|dsn|(api|access|private).?key|request.?(body|data)|header/i;
 const CONTEXT = /request|config|options|settings|session|client|conn|pool|agent|socket|^_*(req|env)$/i;
-const IN_TEXT = /(?<=:\/\/)[^/\s@'"]+(?=@)|([?&][\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=|(?:secret|password|token|api_?key)['"]: ?['"])[^&\s'"]+/gi;
+const IN_TEXT =
+  /(?<=:\/\/)[^/\s@'"]+(?=@)|([?&][\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)=|(?:secret|password|token|api_?key)['"]: ?['"])[^&\s'"]+/gi;
 /** What even a shallow object keeps, and the only getters of an object that are called. Others may change something. */
 const WELL_KNOWN = ['name', 'message', 'code', 'type', 'method', 'url', 'ok', 'status', 'statusCode', 'statusText', 'headers'];
 const OWN_CLASSES: unknown[] = [CallError.prototype, PermanentError.prototype, RetryAfterError.prototype];

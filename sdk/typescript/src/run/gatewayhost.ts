@@ -1,6 +1,6 @@
 import type { Gateway, StreamId } from '../gateway.js';
 import { encode, type Fields } from '../wire.js';
-import type { History, RunEvent, RunHost, WatchAnswer, WatchState } from './host.js';
+import type { History, Poll, RunEvent, RunHost, WatchAnswer, WatchState } from './host.js';
 import type { RunOperation } from './operation.js';
 import type { Page, StepPages } from './pages.js';
 
@@ -57,6 +57,23 @@ export class GatewayHost implements RunHost {
 
   park(waits: string[]): Promise<unknown> {
     return this.#request('runs.park', { waits });
+  }
+
+  restart(): Promise<unknown> {
+    return this.#request('runs.park', { waits: [], atOnce: true });
+  }
+
+  stick(reason: string): Promise<unknown> {
+    return this.#request('runs.park', { waits: [], stuck: reason });
+  }
+
+  nowMs(): number {
+    return Date.now();
+  }
+
+  async pause(name: string, untilMs: number): Promise<Poll<void>> {
+    const { pending, endedMs } = await this.#request<{ pending?: boolean; endedMs?: number }>('sleep', { name, untilMs, pending: true });
+    return pending ? 'pending' : { value: undefined, endedMs };
   }
 
   #request<T>(method: string, params: Fields): Promise<T> {

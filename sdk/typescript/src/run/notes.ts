@@ -1,105 +1,114 @@
-import { RunClock } from './clock.js';
-import type { RunEvent, RunHost } from './host.js';
-import { LATE_MS, type RunPast } from './past.js';
+import { RetryAfterError } from '../errors.js';
+import type { Mark, RunEvent } from './host.js';
+import { freeze } from './storederrors.js';
+import { FailedTry } from './tries.js';
 
-/** Notes the events of this run that the past lacks, and sends them to the host. */
+export function nameIn(id: string): string {
+  return id.slice(id.indexOf(' ') + 1);
+}
+
+export function nextTry(id: string): string {
+  return `${Number.parseInt(id, 10) + 1} ${nameIn(id)}`;
+}
+
+/** Reads the events of earlier runs, and holds those that still count by their ids. A *place* is an index of `events`. */
 export class RunNotes {
-  readonly #host: RunHost;
-  readonly #past: RunPast;
-  readonly #clock = new RunClock();
-  readonly #unsent: RunEvent[] = [];
-  readonly #decisions = new Set<RunEvent>();
-  #last: RunEvent | undefined;
-  #closedMs: number | undefined;
-  /** The id of the first operation that the past lacks. */
-  #firstNew: string | undefined;
-  #notedMs = 0;
-  /** The last outcome that was not noted, since it only repeats the past, until a noted event has followed it. */
-  #repeatedOutcome: RunEvent | undefined;
-  /** Is true if a late beginning was repeated since the last noted event. The next noted one then stays late in its place. */
-  #hasRepeatedTimer = false;
+  readonly events: RunEvent[];
+  readonly begins = new Map<string, number>();
+  readonly closings = new Map<string, number>();
+  readonly tries = new Map<string, FailedTry>();
+  readonly marks = new Set<Mark>();
+  /** The new steps at which replays have diverged. */
+  readonly stuckAt = new Set<string>();
+  readonly skipped = new Set<string>();
+  /** The steps whose `fail` has got its error from a later run. */
+  readonly failedAgain = new Set<string>();
+  /** No beginning before this place binds, since an old worker may have left its path. */
+  bindsFrom = 0;
 
-  constructor(host: RunHost, past: RunPast) {
-    this.#host = host;
-    this.#past = past;
+  constructor(events: readonly RunEvent[], isStored: (id: string) => boolean) {
+    this.events = [...events];
+    for (const [place, event] of events.entries()) this.#read(place, event);
+    const failed: string[] = [];
+    for (const [id, place] of this.closings) {
+      const { kind, error } = this.events[place] as RunEvent;
+      if (!this.begins.has(id)) this.closings.delete(id);
+      else if (kind === 'fail' && error) {
+        const tried = FailedTry.read(error);
+        if (tried) this.tries.set(id, tried);
+        else failed.push(id);
+      }
+    }
+    this.#dropOverruledErrors(failed, isStored);
   }
 
-  /** The last event that has happened, whether it was new or not. */
-  get last(): RunEvent | undefined {
-    return this.#last;
-  }
-
-  /** The time since the run began. */
-  get ageMs(): number {
-    return this.#clock.ageMs();
-  }
-
-  /** The age at which the handler has ended or was stopped, or else the present one. */
-  get endMs(): number {
-    return this.#closedMs ?? this.ageMs;
-  }
-
-  /** The time since the last event. */
-  get quietMs(): number {
-    return this.ageMs - (this.#last?.ageMs ?? 0);
-  }
-
-  /** Says whether new work must wait for a save. */
-  get hasDecision(): boolean {
-    return this.#decisions.size > 0;
-  }
-
-  add(fields: Omit<RunEvent, 'ageMs'>, { decides = false } = {}): void {
-    const event = { ...fields, ageMs: this.ageMs };
-    const followsQuiet = this.#last !== undefined && event.ageMs - this.#last.ageMs >= LATE_MS;
-    this.#last = event;
-    this.#past.repeat(event.kind, event.use);
-    if (this.#closedMs !== undefined) return;
-    if (!this.#past.has(event.kind, event.use)) {
-      if (event.kind === 'begin') this.#beginNew(event);
-      this.#note(event);
-      if (decides) this.#decisions.add(event);
-    } else if (event.kind === 'begin') {
-      this.#hasRepeatedTimer ||= followsQuiet;
-      if (this.#firstNew && this.#past.mayBeginAgain(event.use))
-        this.#unsent.push({ ...event, ageMs: this.#notedMs, counts: this.#firstNew });
-    } else if (event.kind === 'end' || event.kind === 'fail') {
-      this.#repeatedOutcome = event;
+  #read(place: number, event: RunEvent): void {
+    const { kind, use: id } = event;
+    switch (kind) {
+      case 'begin':
+        this.#readBeginning(place, event);
+        break;
+      case 'end':
+      case 'cancel':
+      case 'fail':
+        if (!this.closings.has(id)) this.closings.set(id, place);
+        else if (kind === 'fail' && this.#addError(event, event.error)) this.failedAgain.add(id);
+        break;
+      case 'keep':
+        this.#addError(event, keptRetry(event.error ?? ''));
+        break;
+      case 'skip':
+        this.begins.delete(id);
+        this.closings.delete(id);
+        this.failedAgain.delete(id);
+        this.skipped.add(id);
+        break;
+      case 'retry':
+      case 'probe':
+        this.marks.delete(kind === 'retry' ? 'probe' : 'retry');
+        this.marks.add(kind);
+        break;
+      case 'pace':
+        this.marks.add(kind);
+        if (event.counts) this.stuckAt.add(event.counts);
     }
   }
 
-  #beginNew(event: RunEvent): void {
-    this.#firstNew ??= event.use;
-    const outcome = this.#repeatedOutcome;
-    if (outcome && !this.#hasRepeatedTimer && event.ageMs - outcome.ageMs < LATE_MS) event.counts = outcome.use;
+  #readBeginning(place: number, { use: id, role }: RunEvent): void {
+    if (!role) this.bindsFrom = place + 1;
+    const first = this.begins.get(id);
+    if (first === undefined) {
+      this.begins.set(id, place);
+      this.marks.clear();
+      if (role === 'binds') this.stuckAt.clear();
+    } else if (role === 'free') {
+      this.#amend(first, { role });
+    }
   }
 
-  #note(event: RunEvent): void {
-    this.#unsent.push(event);
-    this.#notedMs = event.ageMs;
-    this.#repeatedOutcome = undefined;
-    this.#hasRepeatedTimer = false;
+  /** Completes a `fail` that has no error, as those of 0.7.0. Returns false if there is none. */
+  #addError({ use: id, counts }: RunEvent, error: string | undefined): boolean {
+    const place = this.closings.get(id) ?? -1;
+    const failure = this.events[place];
+    if (!error || failure?.kind !== 'fail' || failure.error) return false;
+    this.#amend(place, { counts, error });
+    return true;
   }
 
-  skip(id: string): void {
-    this.#past.forget(id);
-    this.#note({ kind: 'skip', use: id, ageMs: this.ageMs });
+  /** Lets the value of a step win over its last error. An old worker has then run that step again, and has taken another path. */
+  #dropOverruledErrors(failed: readonly string[], isStored: (id: string) => boolean): void {
+    const overruled = new Set(failed.filter((id) => isStored(id) && !this.begins.has(nextTry(id))).map(nameIn));
+    for (const id of failed) if (overruled.has(nameIn(id))) this.#amend(this.closings.get(id) as number, { error: undefined });
+    if (overruled.size > 0) this.bindsFrom = this.events.length;
   }
 
-  send(): void {
-    if (this.#unsent.length > 0) this.#host.note(this.#unsent.splice(0));
+  #amend(place: number, fields: Partial<RunEvent>): void {
+    this.events[place] = { ...(this.events[place] as RunEvent), ...fields };
   }
+}
 
-  async save(withdraw: string[] = []): Promise<void> {
-    this.send();
-    this.#decisions.clear();
-    await this.#host.save(withdraw);
-  }
-
-  /** Adds no further events, and drops the failures that have ended the handler, since the next attempt need not repeat them. */
-  close(): void {
-    this.#closedMs ??= this.ageMs;
-    const kept = this.#unsent.findLastIndex(({ kind }) => kind !== 'fail' && kind !== 'cancel') + 1;
-    for (const event of this.#unsent.splice(kept)) this.#decisions.delete(event);
-  }
+/** Converts the three lines of a `keep` into a stored error. */
+function keptRetry(text: string): string | undefined {
+  const [delayMs, code = '', ...lines] = text.split('\n');
+  return Number.isFinite(Number(delayMs)) ? freeze(new RetryAfterError(code, lines.join('\n'), Number(delayMs))) : undefined;
 }

@@ -1,105 +1,73 @@
-import type { History, RunEvent } from './host.js';
-import { storedName } from './names.js';
+// docs/internals/job-runs.md has the terms.
 
-/** What begins after this long without an event may follow a native timer or a pause. */
-export const LATE_MS = 50;
+import type { History, Mark, RunEvent } from './host.js';
+import { storedName } from './names.js';
+import { nameIn, nextTry, RunNotes } from './notes.js';
+import type { FailedTry } from './tries.js';
+
 /** Follows the name of a question in the step that holds it. The name alone holds the answer. */
 const QUESTION_ID = /^ ↻[0-9a-f]{32}$/;
 
-/** An event of the past. */
-export interface Entry {
-  readonly event: RunEvent;
-  readonly place: number;
-  /** Its time on one clock for all runs. */
-  readonly timeMs: number;
-  /** Is true for a beginning after {@link LATE_MS} without an event. */
-  readonly isLate: boolean;
-  isAwaited: boolean;
-}
-
-type Noted = { begin?: Entry; closing?: Entry; keep?: Entry; overtaken?: Overtaken };
-
-/** `again` is the second beginning of an operation. `earlier` has the events between its first one and those that have overtaken it. */
-type Overtaken = { again: Entry; earlier: Entry[] };
-
-function entriesOf(events: readonly RunEvent[]): Entry[] {
-  let [timeMs, lastAgeMs] = [0, 0];
-  return events.map((event, place) => {
-    const isOfNextRun = event.ageMs < lastAgeMs;
-    const quietMs = isOfNextRun ? event.ageMs : event.ageMs - lastAgeMs;
-    timeMs += quietMs;
-    lastAgeMs = event.ageMs;
-    return { event, place, timeMs, isLate: event.kind === 'begin' && !event.counts && quietMs >= LATE_MS, isAwaited: false };
-  });
-}
-
-function roleOf(kind: RunEvent['kind']): 'begin' | 'closing' | 'keep' {
-  return kind === 'begin' || kind === 'keep' ? kind : 'closing';
-}
-
-function nameIn(id: string): string {
-  return id.slice(id.indexOf(' ') + 1);
-}
-
-function nextTry(id: string): string {
-  return `${Number.parseInt(id, 10) + 1} ${nameIn(id)}`;
-}
-
 /** Holds the stored names and the events of earlier runs, and knows which events have happened again. */
 export class RunPast {
+  /** The operations whose holds have ended in vain. */
+  readonly released = new Set<string>();
   readonly #knowsSteps: boolean;
   /** The place of each stored name in the ledger. */
   readonly #steps = new Map<string, number>();
-  readonly #entries: Entry[];
-  readonly #noted = new Map<string, Noted>();
+  readonly #notes: RunNotes;
+  /** The beginnings that must happen again before anything new starts. */
+  readonly #binding = new Map<string, RunEvent>();
+  /** The places of such beginnings on other threads, or by old workers. They only keep errors final. */
+  readonly #loose = new Map<string, number>();
   /** The ids of the operations directly inside each step. */
-  readonly #inside = new Map<string, Set<string>>();
-  readonly #void = new Set<string>();
-  readonly #lastIds = new Map<string, string>();
-  /** No entry from this place on is awaited. */
-  #awaitedEnd: number;
+  readonly #inner = new Map<string, Set<string>>();
+  readonly #used = new Set<string>();
+  /** The places of the events that have yet to happen again, in their order. */
+  readonly #awaited: number[] = [];
+  #void: Set<string>;
   /** Spares deriving a name for each open step after each change. */
   #mayHaveFailures = false;
-  /** The ids whose holds have ended. */
-  readonly #letGo = new Set<string>();
-  /** The operations that began before this place have left their noted order. */
-  #batchEnd = 0;
-  /** The steps that began before this place keep their holds while the replay is in order, since a timer may be running around them. */
-  #batchStart = 0;
 
   constructor({ steps, events }: History) {
     this.#knowsSteps = steps !== undefined;
     this.addSteps(steps ?? []);
-    this.#entries = entriesOf(events);
-    this.#awaitedEnd = events.length;
-    for (const entry of this.#entries) {
-      const { kind, use: id } = entry.event;
-      if (kind === 'skip') this.#noted.delete(id);
-      else if (kind === 'begin' && this.mayBeginAgain(id)) this.#addSecondBeginning(entry);
-      else this.#noted.set(id, { [roleOf(kind)]: entry, ...this.#noted.get(id) });
+    this.#notes = new RunNotes(events, (id) => this.isStored(nameIn(id)));
+    for (const id of this.#notes.begins.keys()) {
+      const outer = this.beginning(id)?.outer;
+      if (outer) this.#inner.set(outer, (this.#inner.get(outer) ?? new Set()).add(id));
     }
-    for (const [id, { begin }] of this.#noted) {
-      const outer = begin?.event.outer;
-      if (outer) this.#inside.set(outer, (this.#inside.get(outer) ?? new Set()).add(id));
-    }
-    this.#findVoid();
-    for (const [id, { begin }] of this.#noted) this.#setAwaited(id, !this.#void.has(id) && !begin?.event.loose);
+    this.#void = this.#voidIds();
+    this.#await((id) => !this.#void.has(id));
   }
 
-  #addSecondBeginning(again: Entry): void {
-    const { use: id, counts: firstNew = '' } = again.event;
-    const earlier = this.#entries.slice(this.beginningOf(id)?.place, (this.beginningOf(firstNew) ?? again).place).slice(1);
-    this.#noted.set(id, { ...this.#noted.get(id), overtaken: { again, earlier } });
+  get marks(): ReadonlySet<Mark> {
+    return this.#notes.marks;
   }
 
-  #findVoid(): void {
-    for (const id of this.#noted.keys()) {
-      if (this.wasRetried(id) && this.isStored(nameIn(id))) this.#void.add(id);
-    }
-    for (const id of this.#inside.keys()) {
-      if (!this.isStored(nameIn(id)) && !this.isCancelled(id) && !this.keepOf(id)) continue;
-      for (const inner of this.#allInside(id)) this.#void.add(inner);
-    }
+  /** The new steps at which replays have diverged. */
+  get stuckAt(): ReadonlySet<string> {
+    return this.#notes.stuckAt;
+  }
+
+  get isPaced(): boolean {
+    return this.marks.has('pace');
+  }
+
+  get followsFailedAttempt(): boolean {
+    return this.marks.has('retry') || this.marks.has('probe');
+  }
+
+  get binding(): ReadonlyMap<string, RunEvent> {
+    return this.#binding;
+  }
+
+  get binds(): boolean {
+    return this.#binding.size > 0;
+  }
+
+  get awaitsEvents(): boolean {
+    return this.#awaited.length > 0;
   }
 
   addSteps(names: readonly string[]): void {
@@ -113,177 +81,245 @@ export class RunPast {
   }
 
   /** Returns the place in the ledger of a step's value or kept failure. */
-  placeOf(stored: string): number | undefined {
+  placeOfStep(stored: string): number | undefined {
     return this.#steps.get(stored) ?? (this.#mayHaveFailures ? this.#steps.get(storedName(stored, 'failed')) : undefined);
   }
 
   isStored(stored: string): boolean {
-    return this.placeOf(stored) !== undefined;
+    return this.placeOfStep(stored) !== undefined;
   }
 
-  /** Returns the id of an operation that begins. */
+  /** Returns the id of an operation that is about to begin. */
   nextId(stored: string): string {
-    let id = nextTry(this.#lastIds.get(stored) ?? `0 ${stored}`);
-    while (this.#void.has(id)) id = nextTry(id);
-    this.#lastIds.set(stored, id);
+    let id = `1 ${stored}`;
+    while (this.#used.has(id) || this.#void.has(id)) id = nextTry(id);
     return id;
   }
 
-  /** Returns whether an id has such an event. Each kind of closing stands for the others. */
-  has(kind: RunEvent['kind'], id: string): boolean {
-    return this.#noted.get(id)?.[roleOf(kind)] !== undefined;
+  event(place: number): RunEvent {
+    return this.#notes.events[place] as RunEvent;
   }
 
-  beginningOf(id: string): Readonly<Entry> | undefined {
-    return this.#noted.get(id)?.begin;
+  beginning(id: string): RunEvent | undefined {
+    const place = this.#notes.begins.get(id);
+    return place === undefined ? undefined : this.event(place);
   }
 
-  /** Returns whether an operation has a noted beginning, but neither a closing nor a second beginning. */
-  mayBeginAgain(id: string): boolean {
-    const { begin, closing, overtaken } = this.#noted.get(id) ?? {};
-    return begin !== undefined && !closing && !overtaken;
+  closing(id: string): RunEvent | undefined {
+    const place = this.placeOfClosing(id);
+    return place === undefined ? undefined : this.event(place);
   }
 
-  /** Returns the event from which an operation counts as open. That is its second beginning, once only overtaking events lie before that. */
-  startOf(id: string): Readonly<Entry> | undefined {
-    const { begin, overtaken } = this.#noted.get(id) ?? {};
-    while (overtaken?.earlier.at(-1)?.isAwaited === false) overtaken.earlier.pop();
-    return overtaken?.earlier.length === 0 ? overtaken.again : begin;
+  placeOfClosing(id: string): number | undefined {
+    return this.#notes.closings.get(id);
   }
 
-  closingOf(id: string): Readonly<Entry> | undefined {
-    return this.#noted.get(id)?.closing;
+  isClosedAs(id: string, kind: RunEvent['kind']): boolean {
+    return this.closing(id)?.kind === kind;
   }
 
-  keepOf(id: string): RunEvent | undefined {
-    return this.#noted.get(id)?.keep?.event;
+  /** Returns the `fail` that a replay repeats. It holds an error, or says that another try follows. */
+  failure(id: string): RunEvent | undefined {
+    const closing = this.closing(id);
+    return closing?.kind === 'fail' && closing.error ? closing : undefined;
   }
 
-  /** Returns whether a try has failed, and the next has begun. */
-  wasRetried(id: string): boolean {
-    return this.closingOf(id)?.event.kind === 'fail' && !this.keepOf(id) && this.has('begin', nextTry(id));
+  failedTry(id: string): FailedTry | undefined {
+    return this.closing(id) && this.#notes.tries.get(id);
   }
 
-  /** Returns the last try after a failed one, if its run was cut off before it closed. */
-  unclosedRetryOf(id: string): string | undefined {
-    let last = id;
-    while (this.wasRetried(last)) last = nextTry(last);
-    return last === id || this.closingOf(last) ? undefined : last;
+  hasError(id: string): boolean {
+    return this.failure(id) !== undefined && !this.failedTry(id);
   }
 
-  /** Makes the operations inside a try void, since this run leaves out its work. */
-  voidInside(id: string): void {
-    for (const inner of this.#allInside(id)) {
-      this.#void.add(inner);
-      this.#setAwaited(inner, false);
-    }
+  /** Returns whether a replay leaves out the work of an operation, since that has failed or was cancelled. */
+  isUnfinished(id: string): boolean {
+    return this.failure(id) !== undefined || this.isClosedAs(id, 'cancel');
   }
 
-  isCancelled(id: string): boolean {
-    return this.closingOf(id)?.event.kind === 'cancel';
+  hasUnfinished(): boolean {
+    return [...this.#notes.closings.keys()].some((id) => this.isUnfinished(id));
   }
 
-  /** Returns whether a cancel would contradict the past. */
-  mustEnd(id: string): boolean {
-    return this.closingOf(id)?.event.kind === 'end' && !this.#noted.get(id)?.begin?.event.loose;
+  /** Returns whether the handler has gone on without the value of an operation. */
+  isGivenUp(id: string): boolean {
+    return this.hasError(id) || this.isClosedAs(id, 'cancel');
+  }
+
+  keepsErrorsFinal(id: string): boolean {
+    return this.#binding.has(id) || this.#loose.has(id);
+  }
+
+  /** The steps of an old worker do not count for an error after which that worker would have tried again. */
+  hasLooseFollower(id: string): boolean {
+    const { begins, failedAgain, bindsFrom } = this.#notes;
+    const first = Math.max(this.placeOfClosing(id) ?? begins.get(id) ?? 0, failedAgain.has(id) ? bindsFrom : 0);
+    return [...this.#loose.values()].some((other) => other >= first);
+  }
+
+  /** Returns whether an old worker has run the job since an operation began. */
+  isOld(id: string): boolean {
+    return (this.#notes.begins.get(id) ?? this.#notes.bindsFrom) < this.#notes.bindsFrom;
+  }
+
+  wasNotedAnew(id: string): boolean {
+    return this.#notes.skipped.has(id);
   }
 
   hasOperationsInside(id: string): boolean {
-    return this.#inside.has(id);
+    return [...(this.#inner.get(id) ?? [])].some((inner) => this.#notes.begins.has(inner));
   }
 
-  /** Takes note that an event has happened in this run. */
-  repeat(kind: RunEvent['kind'], id: string): void {
-    const entry = this.#noted.get(id)?.[roleOf(kind)];
-    if (entry) entry.isAwaited = false;
-    if (roleOf(kind) !== 'closing') return;
-    this.release(id);
-    if (kind !== 'end' || entry?.event.kind !== 'fail') return;
-    this.letGo(id);
-    this.#batchStart = 0; // what the failure has caused will not happen
-    for (let later = nextTry(id); this.#noted.has(later); later = nextTry(later)) this.release(later);
+  cancelledInside(id: string): string[] {
+    return [...this.#inside([id])].filter((inner) => this.isClosedAs(inner, 'cancel'));
   }
 
-  /** Stops awaiting an operation and the operations inside it. */
-  release(id: string): void {
-    for (const each of [id, ...this.#allInside(id)]) this.#setAwaited(each, false);
+  unrepeated(): string[] {
+    return this.#awaited.map((place) => this.event(place)).flatMap(({ kind, use }) => (kind === 'begin' ? use : []));
   }
 
-  /** Ends the hold of an operation, and frees the batch of those that overlap. Nothing is forgotten, so outcomes keep their order. */
-  letGo(id: string): void {
-    this.#letGo.add(id);
-    const start = this.beginningOf(id)?.place ?? 0;
-    this.#batchStart = start < this.#batchEnd ? Math.min(this.#batchStart, start) : start;
-    let end = this.closingOf(id)?.place ?? this.#entries.length;
-    if (end <= this.#batchEnd) return;
-    for (const { begin, closing } of this.#noted.values()) if (begin && closing && begin.place < end) end = Math.max(end, closing.place);
-    this.#batchEnd = end;
+  /** Returns the operations that have not begun again, although they had closed before this one began. */
+  leftOutBefore(id: string): string[] {
+    const begin = this.#notes.begins.get(id) ?? 0;
+    if ((this.#awaited[0] ?? begin) >= begin) return [];
+    return this.unrepeated().filter((other) => (this.placeOfClosing(other) ?? begin) < begin);
   }
 
-  isInFreedBatch(id: string): boolean {
-    return (this.beginningOf(id)?.place ?? this.#batchEnd) < this.#batchEnd;
+  /** Returns the place of the first event in the span of an open operation that has not happened again. */
+  firstMissed(id: string): number | undefined {
+    const [begin, closing] = [this.#notes.begins.get(id), this.placeOfClosing(id)];
+    if (begin !== undefined && !this.released.has(id)) {
+      const [first, end] = [this.#indexOf(begin + 1), this.#indexOf(closing ?? this.#notes.events.length)];
+      const inside = first < end ? this.#inside([id]) : undefined;
+      for (let index = first; index < end; index++) {
+        const place = this.#awaited[index] as number;
+        if (!inside?.has(this.event(place).use)) return place;
+      }
+    }
+    return this.isClosedAs(id, 'cancel') ? closing : undefined;
   }
 
-  beganBeforeFreedBatch(id: string): boolean {
-    return (this.beginningOf(id)?.place ?? 0) < this.#batchStart;
+  wasOpenAt(id: string, place: number): boolean {
+    return (this.#notes.begins.get(id) ?? place) < place && place <= (this.placeOfClosing(id) ?? place);
   }
 
+  /** Returns the part of an operation's span that lies in its last run. An age below the one before it begins another run. */
+  durationMs(id: string): number {
+    const { begins, events } = this.#notes;
+    const [first, ...later] = events.slice(begins.get(id), (this.placeOfClosing(id) ?? events.length) + 1);
+    let [durationMs, lastMs] = [0, first?.ageMs ?? 0];
+    for (const { ageMs } of later) {
+      durationMs = ageMs >= lastMs ? durationMs + ageMs - lastMs : 0;
+      lastMs = ageMs;
+    }
+    return durationMs;
+  }
+
+  /** Leaves out the events of void and skipped ids. */
+  eventsAfterClosing(id: string): RunEvent[] {
+    const { begins, closings, events } = this.#notes;
+    const closing = closings.get(id) ?? events.length;
+    const counts = (place: number, id: string) => (begins.get(id) === place || closings.get(id) === place) && !this.#void.has(id);
+    return events.filter(({ use }, place) => place > closing && counts(place, use));
+  }
+
+  /** Returns whether an event begins or ends a question or a wait for a signal, by which a job does not act. */
+  onlyListens({ kind, use, role }: RunEvent): boolean {
+    const name = nameIn(use);
+    if ((kind !== 'begin' && kind !== 'end') || role === 'binds' || !/^(ask|signal) /.test(name)) return false;
+    // A step may have a name like theirs.
+    const storesQuestion = (step: string) => step.startsWith(name) && QUESTION_ID.test(step.slice(name.length));
+    return !this.isStored(name) || [...this.#steps.keys()].some(storesQuestion);
+  }
+
+  begin(id: string): void {
+    this.#used.add(id);
+    this.#giveUpBeginning(id);
+  }
+
+  /** Stops waiting for an operation and those inside it. If it has ended in place of a `fail`, its later tries will not come. */
+  close(id: string, { hasEnded = false } = {}): void {
+    if (!this.#notes.begins.has(id)) return;
+    const tries = [id];
+    for (let last = id; hasEnded && this.#wasTriedAgain(last); last = nextTry(last)) tries.push(nextTry(last));
+    for (const each of [...tries, ...this.#inside(tries)]) this.#giveUp(each);
+  }
+
+  /** Lets new operations start without those inside a step. These still keep errors final. */
+  loosenInside(id: string): void {
+    for (const inner of this.#inside([id])) if (this.#binding.delete(inner)) this.#loose.set(inner, this.#notes.begins.get(inner) ?? 0);
+  }
+
+  /** Takes a skip. If the work of that operation was left out, the events inside it count again. */
   forget(id: string): void {
-    this.#setAwaited(id, false);
-    this.#noted.delete(id);
+    const wasUnfinished = this.isUnfinished(id);
+    this.#giveUp(id);
+    this.#notes.begins.delete(id);
+    this.#notes.closings.delete(id);
+    if (!wasUnfinished || !this.#inner.has(id)) return;
+    const before = this.#void;
+    this.#void = new Set([...this.#voidIds()].filter((each) => before.has(each)));
+    this.#await((inner) => before.has(inner) && !this.#void.has(inner));
   }
 
-  /** Returns the events in the span of an open operation that have yet to happen. */
-  missedBy(id: string): Readonly<Entry>[] {
-    const [begin, closing] = [this.startOf(id), this.#noted.get(id)?.closing];
-    if (!begin || this.#letGo.has(id)) return [];
-    while (this.#entries[this.#awaitedEnd - 1]?.isAwaited === false) this.#awaitedEnd--;
-    const awaited = this.#entries.slice(begin.place, closing?.place ?? this.#awaitedEnd).filter(({ isAwaited }) => isAwaited);
-    if (closing?.event.kind === 'cancel') awaited.push(closing);
-    if (awaited.length === 0) return [];
-    const inside = this.#allInside(id);
-    return awaited.filter(({ event }) => !inside.has(event.use));
+  #await(isChosen: (id: string) => boolean): void {
+    for (const [id, place] of this.#notes.begins) {
+      if (!isChosen(id)) continue;
+      const [begin, closing] = [this.event(place), this.placeOfClosing(id)];
+      if (!begin.loose) this.#awaited.push(place, ...(closing === undefined ? [] : [closing]));
+      if (begin.role === 'free' || ![id, ...this.#inside([id])].some((each) => this.#mayHaveActed(each))) continue;
+      if (begin.loose || place < this.#notes.bindsFrom) this.#loose.set(id, place);
+      else this.#binding.set(id, begin);
+    }
+    this.#awaited.sort((a, b) => a - b);
   }
 
-  /**
-   * Returns the ids of the events after the closing of a wait, if only questions and waits for signals have begun or ended since.
-   * Otherwise, something may rest on that outcome, and it returns nothing.
-   */
-  idsAfterUnusedOutcome(id: string): string[] | undefined {
-    const place = this.closingOf(id)?.place ?? this.#entries.length;
-    const later = this.#entries.slice(place + 1).filter((entry) => this.#counts(entry));
-    const hasNoEffect = ({ event: { kind, use: id } }: Entry) => (kind === 'begin' || kind === 'end') && this.#onlyWaits(nameIn(id));
-    return later.every(hasNoEffect) ? [...new Set(later.map(({ event }) => event.use))] : undefined;
+  #mayHaveActed(id: string): boolean {
+    const begin = this.beginning(id);
+    return begin !== undefined && !(begin.role === 'free' || this.isClosedAs(id, 'fail') || this.onlyListens(begin));
   }
 
-  /** Returns whether a stored name is that of a question, or of a wait for a signal that has not ended. A step may have a name like theirs. */
-  #onlyWaits(stored: string): boolean {
-    const storesQuestion = (step: string) => step.startsWith(stored) && QUESTION_ID.test(step.slice(stored.length));
-    return /^(ask|signal) /.test(stored) && (!this.isStored(stored) || [...this.#steps.keys()].some(storesQuestion));
+  #wasTriedAgain(id: string): boolean {
+    return this.isClosedAs(id, 'fail') && this.#notes.begins.has(nextTry(id));
   }
 
-  /** Returns whether an event is neither void nor skipped. */
-  #counts(entry: Entry): boolean {
-    const { kind, use: id } = entry.event;
-    return !this.#void.has(id) && this.#noted.get(id)?.[roleOf(kind)] === entry;
+  #voidIds(): Set<string> {
+    const isStored = (id: string) => this.isStored(nameIn(id));
+    const retried = [...this.#notes.closings.keys()].filter((id) => this.#wasTriedAgain(id) && !this.failure(id) && isStored(id));
+    return new Set([...retried, ...this.#inside([...this.#inner.keys()].filter((id) => isStored(id) || this.isUnfinished(id)))]);
   }
 
-  /** Returns a stored step that this run has not used, unless a failure explains another path. */
-  unusedStep(): string | undefined {
-    if (this.#entries.some(({ event }) => event.kind === 'fail' || event.kind === 'skip')) return undefined;
-    const unused = this.#entries.filter(({ isAwaited, event }) => isAwaited && event.kind === 'begin');
-    return unused.map(({ event }) => nameIn(event.use)).find((name) => this.#steps.has(name));
-  }
-
-  #allInside(id: string): Set<string> {
-    const all = new Set(this.#inside.get(id));
-    for (const each of all) for (const inner of this.#inside.get(each) ?? []) all.add(inner);
+  #inside(steps: readonly string[]): Set<string> {
+    const all = new Set(steps.flatMap((id) => [...(this.#inner.get(id) ?? [])]));
+    for (const each of all) for (const inner of this.#inner.get(each) ?? []) all.add(inner);
     return all;
   }
 
-  #setAwaited(id: string, isAwaited: boolean): void {
-    const { begin, closing } = this.#noted.get(id) ?? {};
-    if (begin) begin.isAwaited = isAwaited;
-    if (closing) closing.isAwaited = isAwaited;
+  #giveUp(id: string): void {
+    this.#giveUpBeginning(id);
+    this.#stopAwaiting(this.placeOfClosing(id));
+  }
+
+  #giveUpBeginning(id: string): void {
+    this.#binding.delete(id);
+    this.#loose.delete(id);
+    this.#stopAwaiting(this.#notes.begins.get(id));
+  }
+
+  #stopAwaiting(place: number | undefined): void {
+    if (place === undefined) return;
+    const index = this.#indexOf(place);
+    if (this.#awaited[index] === place) this.#awaited.splice(index, 1);
+  }
+
+  /** Returns the index of the first awaited place that is not below a given one. */
+  #indexOf(place: number): number {
+    let [low, high] = [0, this.#awaited.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#awaited[middle] as number) < place) low = middle + 1;
+      else high = middle;
+    }
+    return low;
   }
 }

@@ -4,19 +4,21 @@ import { StepFailures } from '../failures.js';
 import type { Body, Content } from '../types.js';
 import { deferred, ignore, onAbort } from '../waiting.js';
 import { realTimers } from './clock.js';
+import { RunErrors } from './errors.js';
+import { RunEvents } from './events.js';
 import type { History, Poll, RunHost } from './host.js';
 import { MAX_NAME, NameCounts, storedName } from './names.js';
-import { RunNotes } from './notes.js';
-import { type OperationKind, type Outcome, RunOperation } from './operation.js';
-import { RunOrder } from './order.js';
+import { type OperationKind, type Outcome, RunOperation, spoil } from './operation.js';
+import { FINISH_MS, RunOrder } from './order.js';
 import { OutputJoiner } from './output.js';
 import { RunPast } from './past.js';
 import { MAX_REFUSALS, Refusals } from './refusals.js';
 import { excuse } from './rejections.js';
-import { KeptRetries } from './retries.js';
+import { thaw } from './storederrors.js';
+import { FailedTry, StepTries } from './tries.js';
 import type { RunWarnings } from './warnings.js';
 
-const FINISH_MS = 60_000;
+const ASLEEP = 'The job waits: let this error end the handler';
 /** A replay may not repeat these errors, so the work would follow its fallback. */
 const FATAL = ['child-changed', 'question-changed', 'invalid-question'];
 
@@ -33,6 +35,10 @@ export interface ValueStore {
   store(name: string, value: Body, gain: (steps: string[]) => void): Promise<Content & { steps?: string[] }>;
 }
 
+export type StepTerms = { isIndependent?: boolean; keepsFailure?: boolean; tries?: StepTries };
+
+type Perform = (operation: RunOperation) => Promise<Outcome | 'pending'>;
+
 const enclosing = new AsyncLocalStorage<{ run: StepRun; steps: readonly RunOperation[] }>();
 
 export function nextTurn(): Promise<void> {
@@ -45,20 +51,19 @@ export class StepRun {
   readonly failures = new StepFailures();
   readonly counts = new NameCounts();
   readonly output = new OutputJoiner();
-  /** Is false if the handler knows its result without its stored steps. */
-  expectsReplay = true;
   readonly #host: RunHost;
   readonly #values: ValueStore;
   readonly #warnings: RunWarnings;
   readonly #past: RunPast;
-  readonly #notes: RunNotes;
+  readonly #events: RunEvents;
   readonly #order: RunOrder;
-  readonly #retries: KeptRetries;
+  readonly #errors: RunErrors;
   readonly #refusals = new Refusals(() => this.#warnings.givenUp(MAX_REFUSALS));
-  #firstReplayedTimeout: RunOperation | undefined;
   #begun = 0;
   #asksInTurn = true;
   #isEnded = false;
+  /** Is true once the steps have finished too. */
+  #isOver = false;
   /** Is true once the run parks, except in the turn of its {@link JobSleep}. What begins then is a reaction, such as an undo. */
   #isLate = false;
 
@@ -68,19 +73,16 @@ export class StepRun {
     this.#values = values;
     this.#warnings = warnings;
     this.#past = new RunPast(history);
-    this.#notes = new RunNotes(host, this.#past);
-    this.#retries = new KeptRetries(this.#notes);
-    this.#order = new RunOrder(host, this.#past, this.#notes, {
-      closing: (operation, outcome) => this.#close(operation, outcome),
-      skipping: (ids) => warnings.changedCode(ids),
-      timedOut: (step, isReplayed) => {
-        this.#retries.timeOut(step);
-        if (isReplayed) this.#firstReplayedTimeout ??= step;
-      },
+    this.#events = new RunEvents(host, this.#past);
+    this.#order = new RunOrder(host, this.#past, this.#events, this.counts, {
+      closing: (operation, outcome) => this.#errors.onClose(operation, outcome),
       blocked: (rival, head) => warnings.blockedOutcome(rival, head),
+      pacing: (reason) => warnings.pacedReplay(reason),
       park: (waits) => this.#park(waits),
+      left: () => abort.abort(new JobSleep(ASLEEP)),
       fail: (error) => this.fail(error),
     });
+    this.#errors = new RunErrors(this.#past, this.#events, this.#order);
   }
 
   /** Is true until a question and a wait of another kind have been open together. */
@@ -88,44 +90,62 @@ export class StepRun {
     return this.#asksInTurn;
   }
 
-  /** The last line of the error of a failed attempt. It is set once the run has replayed a native time-out. */
-  get advice(): string | undefined {
-    return (
-      this.#firstReplayedTimeout &&
-      `A native time-out of an earlier run counts as the outcome of the step '${this.#firstReplayedTimeout.stored}'. ` +
-        "Put the time-out inside the step's work, where it is an ordinary failure that each attempt tries again."
-    );
+  /** Says what follows from the error with which the handler has ended. */
+  get verdict(): Readonly<Pick<RunErrors, 'advice' | 'isFinal'>> {
+    return this.#errors;
   }
 
   /** Runs a handler, and then lets its steps finish. */
   async around<T>(handler: () => T): Promise<Awaited<T>> {
-    this.failures.hasHandler = true;
+    const { failures, abort } = this;
+    failures.hasHandler = true;
     try {
       const result = await this.#callAndFinish(handler);
-      if (this.failures.fatal) throw this.failures.fatal;
+      if (failures.fatal) throw failures.fatal;
       return result;
-    } catch (error) {
-      if (!this.abort.signal.aborted) await this.#retries.forgetCausesOf(error);
-      throw this.failures.fatal ?? error;
+    } catch (thrown) {
+      const error = failures.fatal ?? thrown;
+      // Without the mark for the next attempt, no step works again that should not.
+      if (this.#begun > 0 && !abort.signal.aborted) await this.#prepareRetry(error).catch(ignore);
+      throw error;
     }
   }
 
-  /** Begins a step, whose body gives its value or its kept failure. */
-  step<T>(name: string, body: (step: RunOperation) => Promise<T | PermanentError>): Promise<T> {
-    return this.#begin(name, 'step', async (step) => {
-      const keep = this.#past.keepOf(step.id);
-      if (keep?.counts) this.counts.skipInside(step, keep.counts);
-      if (keep) throw this.#retries.replay(step, keep.error ?? '');
-      const value = await enclosing.run({ run: this, steps: [...step.outer, step] }, body, step);
+  /** Runs the tries of a step. The body of each gives the value, the kept failure, or what {@link endTry} has given. */
+  async step<T>(name: string, body: (step: RunOperation) => Promise<T | PermanentError | FailedTry>, terms: StepTerms = {}): Promise<T> {
+    const [past, { tries = new StepTries() }] = [this.#past, terms];
+    let last: FailedTry | undefined;
+    const tryOnce: Perform = async (step) => {
+      const failure = past.failure(step.id);
+      if (failure?.counts) this.counts.skipInside(step, failure.counts);
+      if (failure && !past.failedTry(step.id)) throw this.#replayedError(step, failure.error ?? '');
+      if (last && !failure) tries.count(last, this.#host.nowMs(), past.followsFailedAttempt);
+      const value = past.failedTry(step.id) ?? (await enclosing.run({ run: this, steps: [...step.outer, step] }, body, step));
+      if (value instanceof FailedTry) return { kind: 'fail', tried: value };
       return value instanceof PermanentError ? { kind: 'end', error: value } : { kind: 'end', value };
-    });
+    };
+    for (;;) {
+      const outcome = await this.#begin<T | FailedTry>(name, 'step', tryOnce, terms);
+      if (!(outcome instanceof FailedTry)) return outcome;
+      last = outcome;
+      await this.#pause(name, last, terms);
+    }
+  }
+
+  /** Takes the error of a try that is not the last. Gives nothing if no further try may follow. */
+  async endTry(step: RunOperation, tries: StepTries, error: unknown): Promise<FailedTry | undefined> {
+    await this.#order.seal(step);
+    if (this.abort.signal.aborted || this.failures.fatal || this.#errors.hasFinalErrorInside(step)) return undefined;
+    this.endWork(step, { isFinal: false });
+    const failed = tries.fail(error, this.#host.nowMs());
+    this.#warnings.nextTry(step, failed.pauseMs, error);
+    return failed;
   }
 
   /** Begins a wait or a spawn. */
-  wait<T>(name: string, kind: Exclude<OperationKind, 'step'>, poll: (stored: string) => Promise<Poll<T>>): Promise<T> {
+  wait<T>(name: string, kind: Exclude<OperationKind, 'step' | 'pause'>, poll: (stored: string) => Promise<Poll<T>>): Promise<T> {
     return this.#begin(name, kind, async (operation) => {
-      if (operation.isWait) this.#warnings.waiting();
-      this.#notes.send();
+      this.#events.send();
       const answer = await poll(operation.stored).catch((error) => {
         if (error instanceof CallError && FATAL.includes(error.code)) this.fail(new PermanentError(error.code, error.message));
         throw error;
@@ -141,23 +161,18 @@ export class StepRun {
     } catch (error) {
       return await this.refuse(error);
     }
-    const question = this.#order.open.find((operation) => operation.kind === 'question' && operation.name === name);
+    const question = this.#order.open.all.find((operation) => operation.kind === 'question' && operation.name === name);
     if (!question || this.#isEnded) return false;
-    if (this.#past.mustEnd(question.id)) {
-      this.fail(
-        new CallError('replay-diverged', `'${name}' is withdrawn, but has ended in an earlier run: let no native timer decide that`),
-      );
-      throw this.failures.fatal;
-    }
+    this.#order.replay.checkWithdrawal(question);
     question.result.reject(this.#excused(error));
-    await this.#cancel(question);
+    await this.#order.cancel(question);
     return true;
   }
 
   /** Ends the work of a step, and closes the waits inside it. If the step is to be stored, a replay would never begin them. */
   endWork(step: RunOperation, { isFinal }: { isFinal: boolean }): void {
-    for (const wait of this.#order.open.filter((operation) => operation.isWait && operation.outer.includes(step))) {
-      if (isFinal) void this.#cancel(wait);
+    for (const wait of this.#order.open.inside(step).filter(({ isWait }) => isWait)) {
+      if (isFinal && wait.kind !== 'pause') void this.#order.cancel(wait);
       else this.#order.drop(wait);
     }
     step.isOver = true;
@@ -175,18 +190,22 @@ export class StepRun {
 
   async store(name: string, value: Body): Promise<Content> {
     this.abort.signal.throwIfAborted();
-    this.#notes.send();
+    this.#events.send();
     const stored = await this.#values.store(name, value, (steps) => this.#past.addSteps(steps));
     this.#past.addSteps([...(stored.steps ?? []), name]);
     return stored;
   }
 
-  /** Returns true if an earlier run has gone on to the next try of the calling step. The caller must then fail without its work. */
-  skipRetriedWork(): boolean {
+  /** Lets the replay of the calling step go on without the operations that it has had inside it before. */
+  loosenInside(): void {
     const step = this.#outer().at(-1);
-    if (!step || !this.#past.wasRetried(step.id)) return false;
-    this.#past.voidInside(step.id);
-    return true;
+    if (step) this.#past.loosenInside(step.id);
+  }
+
+  /** Returns the first name whose next use an earlier run has begun, and that is not open. */
+  firstNoted(names: readonly string[]): string | undefined {
+    const isNoted = (name: string) => this.#past.beginning(this.#past.nextId(storedName(name, this.counts.next(name))));
+    return names.find((name) => isNoted(name) && !this.#order.open.all.some((other) => other.name === name));
   }
 
   /** Rejects a progress or an emit after the job's signal has aborted, unless the handler is given up. */
@@ -206,7 +225,7 @@ export class StepRun {
     return { step: step?.stored, stepTry: step?.number };
   }
 
-  async #begin<T>(name: string, kind: OperationKind, body: (operation: RunOperation) => Promise<Outcome | 'pending'>): Promise<T> {
+  async #begin<T>(name: string, kind: OperationKind, body: Perform, terms: StepTerms = {}): Promise<T> {
     const outer = this.#outer();
     if (this.#isLate && !this.#refusals.isGivenUp) this.#warnings.lateOperation(name);
     try {
@@ -214,11 +233,11 @@ export class StepRun {
     } catch (error) {
       return await this.refuse(error);
     }
-    this.#checkOverlap(name, kind, outer);
+    this.#order.open.checkOverlap(name, kind, outer);
     if (this.#begun++ === 0) onAbort(this.abort.signal, (reason) => this.#order.stop(this.#excused(reason)));
     const count = this.counts.next(name);
     if (count > 1) this.#warnings.repeatedName(name);
-    const stored = storedName(name, count);
+    const stored = kind === 'pause' ? storedName(storedName(name, count), 'pause') : storedName(name, count);
     const caller = new AsyncResource('unibus.operation'); // keeps the trace of the branch, though another may cause the start
     const perform = () => caller.runInAsyncScope(() => this.#perform(operation, body));
     const operation: RunOperation = new RunOperation({
@@ -229,16 +248,18 @@ export class StepRun {
       id: this.#past.nextId(stored),
       number: this.#begun,
       outer,
+      isIndependent: terms.isIndependent === true || outer.some(({ isIndependent }) => isIndependent),
+      keepsFailure: terms.keepsFailure === true,
       perform,
     });
-    if (!operation.isWait) this.#retries.goOnWith(name);
-    else this.#asksInTurn &&= !this.#order.open.some((other) => other.isWait && (other.kind === 'question') !== (kind === 'question'));
-    this.#retries.begin(operation);
+    const isOfOtherKind = (other: RunOperation) => other.isWait && (other.kind === 'question') !== (kind === 'question');
+    if (operation.isWait) this.#asksInTurn &&= !this.#order.open.all.some(isOfOtherKind);
     this.#order.begin(operation);
+    this.#errors.onBegin(operation);
     try {
       return (await operation.result.promise) as T;
     } catch (error) {
-      if (this.failures.fatal) this.#spoil(outer);
+      if (this.failures.fatal) spoil(outer, this.failures.fatal);
       throw error;
     }
   }
@@ -258,7 +279,7 @@ export class StepRun {
     return new Promise(ignore);
   }
 
-  async #perform(operation: RunOperation, body: (operation: RunOperation) => Promise<Outcome | 'pending'>): Promise<Outcome | 'pending'> {
+  async #perform(operation: RunOperation, body: Perform): Promise<Outcome | 'pending'> {
     try {
       return await body(operation);
     } catch (error) {
@@ -266,30 +287,45 @@ export class StepRun {
     }
   }
 
-  #close(operation: RunOperation, outcome: Outcome): void {
-    if (!this.#isEnded) this.#retries.answer(operation);
-    if ('error' in outcome) this.#retries.add(operation, outcome.error, this.counts.inside(operation));
-    if (outcome.kind === 'end') {
-      this.counts.count(operation);
-      this.#warnings.stepEnded(operation);
-    } else if (operation.kind === 'step') {
-      this.counts.fail(operation);
-      if (!operation.keepsFailure && !this.#past.keepOf(operation.id)) this.#warnings.stepFailed(operation);
+  #pause(name: string, failed: FailedTry, terms: StepTerms): Promise<void> {
+    const poll: Perform = async ({ id, stored }) => {
+      if (this.#past.isClosedAs(id, 'end')) return { kind: 'end', value: undefined, endedMs: failed.untilMs };
+      this.#events.send();
+      const answer = await this.#host.pause(stored, failed.untilMs);
+      return answer === 'pending' ? answer : { kind: 'end', ...answer };
+    };
+    this.#events.pauseAfter(failed);
+    return this.#begin(name, 'pause', poll, terms);
+  }
+
+  /** Makes a stored error anew. If that fails, or the handler uses a part that was not stored, no `catch` keeps the job from being stuck. */
+  #replayedError(step: RunOperation, text: string): unknown {
+    const stick = (problem: string) => {
+      const reason = `the error of '${step.stored}' cannot be replayed, since ${problem}`;
+      if (this.#isOver) return new CallError('replay-diverged', reason);
+      this.#order.stick(reason);
+      return spoil(this.#outer(), this.#excused(new JobSleep(ASLEEP)));
+    };
+    try {
+      return thaw(text, stick);
+    } catch (error) {
+      return stick(Object(error).message);
     }
   }
 
-  #cancel(wait: RunOperation): Promise<void> {
-    this.counts.count(wait);
-    return this.#order.cancel(wait);
+  async #prepareRetry(error: unknown): Promise<void> {
+    if (!(await this.#errors.prepareRetry(error, this.failures.fatal !== undefined))) return;
+    await this.#host.restart();
+    this.abort.abort(new JobSleep(ASLEEP));
   }
 
   async #park(waits: RunOperation[]): Promise<void> {
     this.#isLate = true;
-    this.#warnings.waiting();
-    this.#notes.send();
+    if (this.#events.mustSaveBeforeParking) await this.#events.save();
+    this.#events.send();
     await this.#host.park(waits.map(({ stored }) => stored));
     this.#isLate = false;
-    this.abort.abort(new JobSleep('The job waits: let this error end the handler'));
+    this.abort.abort(new JobSleep(ASLEEP));
     realTimers.setImmediate(() => {
       this.#isLate = true;
     });
@@ -303,16 +339,25 @@ export class StepRun {
   }
 
   async #callAndFinish<T>(handler: () => T): Promise<Awaited<T>> {
+    const { replay } = this.#order;
+    let hasFailed = false;
     try {
       const result = await Promise.race([handler(), this.#refusals.givenUp]);
       if (this.#isLate) this.#warnings.lateResult('its result');
-      const unused = this.expectsReplay && !this.abort.signal.aborted && this.#past.unusedStep();
-      if (unused) this.#warnings.unusedStep(unused);
+      replay.checkEnd();
+      if (this.#begun > 0) replay.checkReturn();
       return result;
+    } catch (error) {
+      hasFailed = true;
+      replay.checkEnd();
+      this.#errors.checkRethrow(error);
+      throw error;
     } finally {
       this.#isEnded = true;
-      const finishing = this.#begun > 0 && this.#order.finish();
+      const finishing = this.#begun > 0 && this.#order.finish(hasFailed);
       if (finishing) await this.#awaitSteps(finishing);
+      if (this.#order.departed) await this.#order.departed;
+      this.#isOver = true;
       this.output.end();
     }
   }
@@ -331,32 +376,13 @@ export class StepRun {
 
   #checkRunning(outer: readonly RunOperation[]): void {
     if (this.abort.signal.aborted) throw this.#excused(this.abort.signal.reason);
-    if (this.failures.fatal) throw this.#spoil(outer);
+    if (this.failures.fatal) throw spoil(outer, this.failures.fatal);
     for (const { refusal } of outer) if (refusal) throw refusal;
     const expired = outer.find(({ timeout }) => timeout?.aborted);
     if (expired) throw this.#excused(expired.timeout?.reason);
+    const sealed = outer.find(({ seal }) => seal);
+    if (sealed) throw spoil(outer.slice(sealed.outer.length + 1), sealed.seal);
     if (this.#isEnded && outer.every(({ isOver }) => isOver)) throw excuse(new CallError('ended', 'The handler of the job has returned'));
-  }
-
-  /** Returns the fatal error for an operation inside these steps. Their work may catch it, so they store nothing. */
-  #spoil(outer: readonly RunOperation[]): unknown {
-    for (const step of outer) step.refusal ??= this.failures.fatal;
-    return this.failures.fatal;
-  }
-
-  #checkOverlap(name: string, kind: OperationKind, outer: readonly RunOperation[]): void {
-    const isWait = kind !== 'step' && kind !== 'spawn';
-    const timed = isWait && outer.find(({ timeout, isOver }) => timeout && !isOver);
-    if (timed) {
-      throw new PermanentError(
-        'step-overlap',
-        `'${name}' cannot wait inside '${timed.name}', which has a time-out: race it against a sleep`,
-      );
-    }
-    if (this.#order.open.some((other) => other.name === name || (other.inner.has(name) && !outer.includes(other)))) {
-      const advice = isWait ? 'give each its own name, or await the first one again' : 'give each its own name';
-      throw new PermanentError('step-overlap', `Two steps named '${name}' overlap, so a replay could swap them: ${advice}`);
-    }
   }
 
   /** Returns the steps of this run within which the caller runs. */

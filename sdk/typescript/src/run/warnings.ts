@@ -1,3 +1,4 @@
+import { classOf } from '../failures.js';
 import type { RunOperation } from './operation.js';
 
 export interface JobAttempt {
@@ -20,8 +21,6 @@ export class RunWarnings {
   readonly #label: string;
   readonly #log: (line: string) => void;
   readonly #advises: boolean;
-  /** The steps that threw and that a replay may run again, by their stored names. */
-  readonly #failed = new Map<string, RunOperation>();
   #hasToldOfBlock = false;
 
   constructor(job: JobAttempt, log: (line: string) => void, { advises = true } = {}) {
@@ -35,23 +34,6 @@ export class RunWarnings {
     this.#log(`The handler of ${this.#label} ${clause}`);
   }
 
-  stepFailed(step: RunOperation): void {
-    this.#failed.set(step.stored, step);
-  }
-
-  stepEnded(step: RunOperation): void {
-    for (const [stored, { outer }] of this.#failed) if (stored === step.stored || outer.includes(step)) this.#failed.delete(stored);
-  }
-
-  waiting(): void {
-    const [name] = this.#failed.keys();
-    if (name === undefined || !this.#advises) return;
-    this.#tellOnce(
-      this.#service,
-      `waits after its step '${name}' has failed, so a replay runs that step again: to get the same error instead, give it { keepFailure: true }, and catch PermanentError in place of the error's own class`,
-    );
-  }
-
   repeatedName(name: string): void {
     this.#tellOnce(
       `${this.#service}\n${name}`,
@@ -59,9 +41,13 @@ export class RunWarnings {
     );
   }
 
-  changedCode(ids: string[]): void {
-    const others = ids.length > 1 ? ` and ${ids.length - 1} more` : '';
-    this.tell(`has not repeated '${ids[0]?.replace(/^\d+ /, '')}'${others} as in an earlier run, so a race may get another winner`);
+  pacedReplay(reason: string): void {
+    this.#log(`The ${this.#label} is replayed once more, at its first pace, since ${reason}`);
+  }
+
+  nextTry(step: RunOperation, pauseMs: number, error: unknown): void {
+    const problem = step.timeout?.aborted ? 'a time-out' : classOf(error);
+    if (this.#advises) this.tell(`tries the step '${step.stored}' again in ${pauseMs / 1000} s, after ${problem}`);
   }
 
   blockedOutcome(rival: RunOperation, head: RunOperation): void {
@@ -71,14 +57,6 @@ export class RunWarnings {
     this.tell(
       `does not get the outcome of '${rival.stored}' while '${head.stored}' is open again, ` +
         `since the job has acted on its earlier outcome: ${remedy}, or cancel the job`,
-    );
-  }
-
-  unusedStep(name: string): void {
-    if (!this.#advises) return;
-    this.#tellOnce(
-      `\n${this.#service}`,
-      `has ended a replay without its stored step '${name}': unless the code has changed, a timer or an unstored value has chosen another path`,
     );
   }
 

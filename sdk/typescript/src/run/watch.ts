@@ -64,7 +64,7 @@ export class RunWatch {
     if (!park) {
       this.#isLent = false;
       const names = new Set(ready);
-      for (const operation of waits) if (operation.state === 'pending' && names.has(operation.stored)) operation.state = 'ready';
+      for (const operation of waits) if (operation.state === 'pending' && names.has(operation.stored)) operation.state = 'due';
     }
     this.#onAnswer();
   }

@@ -19,6 +19,10 @@ type Wait = { name: string; terms: WaitTerms; startMs: number; isDue?: boolean; 
 
 /** Keeps the events of a fake job, and ends its waits by a virtual clock. New waits end the handler once, so that a test sees a replay. */
 export class FakeHost implements RunHost {
+  /** Is false while a test calls the job's methods itself. Those calls bind no handler, and their pauses end no run. */
+  hasHandler = false;
+  /** The reason why the last run has diverged for good. */
+  stuck: string | undefined;
   readonly #storedNames: () => string[];
   readonly #events: RunEvent[] = [];
   readonly #waits = new Map<string, Wait>();
@@ -60,7 +64,7 @@ export class FakeHost implements RunHost {
   }
 
   note(events: RunEvent[]): void {
-    for (const event of events) this.#events.push(event);
+    if (this.hasHandler) for (const event of events) this.#events.push(event);
   }
 
   async save(): Promise<void> {}
@@ -85,6 +89,26 @@ export class FakeHost implements RunHost {
 
   async park(): Promise<void> {
     this.#new.clear();
+  }
+
+  async restart(): Promise<void> {}
+
+  async stick(reason: string): Promise<void> {
+    this.stuck = reason;
+  }
+
+  nowMs(): number {
+    return this.#nowMs;
+  }
+
+  /** With another time, the name of a pause stands for a new wait. */
+  async pause(name: string, untilMs: number): Promise<Poll<void>> {
+    const last = this.#waits.get(name);
+    const isSame = last && last.startMs + (last.terms.timeoutMs ?? 0) === untilMs;
+    if (!isSame) this.forget(name);
+    const poll = this.poll(name, isSame ? last.terms : { timeoutMs: untilMs - this.#nowMs }, () => undefined);
+    if (!this.hasHandler) this.#new.delete(name);
+    return poll;
   }
 
   #end(wait: Wait | undefined, open: Wait[]): WatchAnswer {
