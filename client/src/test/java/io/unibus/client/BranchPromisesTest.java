@@ -95,6 +95,10 @@ final class BranchPromisesTest {
         return job.step(name, effect(name, Duration.ZERO));
     }
 
+    private void actIndependently(IncomingJob job, String name) throws Exception {
+        job.step(name, StepOption.INDEPENDENT, effect(name, Duration.ZERO));
+    }
+
     private static Callable<String> asking(IncomingJob job, JobQuestion question) {
         return () -> job.ask(question).map(JobAnswer::text).orElse("none");
     }
@@ -139,7 +143,8 @@ final class BranchPromisesTest {
                         return "checked";
                     });
                 } catch (IOException e) {
-                    var unused = fork(() -> run.step("audit", effect("audit", Duration.ofMillis(20))));
+                    var unused = fork(
+                            () -> run.step("audit", StepOption.INDEPENDENT, effect("audit", Duration.ofMillis(20))));
                     throw e;
                 }
                 return sleeping(run, "deadline", Duration.ofDays(1)).call();
@@ -289,7 +294,7 @@ final class BranchPromisesTest {
                 get(card, MOMENT);
             } catch (TimeoutException e) {
                 card.cancel(true);
-                act(run, "log");
+                actIndependently(run, "log");
                 throw (Exception) JobFailureException.retryAfter(MOMENT, "slow", "the bank is slow")
                         .initCause(e);
             }
@@ -355,11 +360,11 @@ final class BranchPromisesTest {
                 .matches(
                         isPermanent
                                 ? "no stock"
-                                : "no stock\nA native time-out .* the step 'stock'. Put the time-out inside .*");
+                                : "no stock\nThe step 'stock' is not tried again after its error or time-out, .*");
     }
 
     @Test
-    void storedStepIsHeldOnlyForAsLongAsItFirstTook() {
+    void storedStepIsHeldOnlyForTheAgeOfAMissingEventAndAMargin() {
         List<Duration> durations = new ArrayList<>();
         JobHandle job = start(run -> {
             long start = world.time.nanos();
@@ -374,7 +379,7 @@ final class BranchPromisesTest {
         });
 
         job.await(LONG);
-        assertThat(durations).singleElement().matches(time -> time.toMillis() >= 300 && time.toMillis() < 500);
+        assertThat(durations).singleElement().matches(time -> time.toMillis() >= 5_000 && time.toMillis() < 5_300);
         assertThat(effects).containsExactly("own", "pooled");
     }
 
@@ -408,7 +413,7 @@ final class BranchPromisesTest {
         JobHandle job = start(run -> {
             if (run.attempt() == 2) { // its first event is older than all of the first attempt
                 pause(Duration.ofSeconds(3));
-                act(run, "warm up");
+                actIndependently(run, "warm up");
             }
             FutureTask<String> card = fork(() -> run.step("card", effect("card", Duration.ofMillis(2_500))));
             try {
@@ -425,40 +430,6 @@ final class BranchPromisesTest {
 
         job.await(LONG);
         assertThat(effects).containsExactly("invoice", "card", "warm up");
-    }
-
-    @Test
-    void beginningThatDirectlyFollowsARepeatedOutcomeIsNotLate() {
-        List<Duration> durations = new ArrayList<>();
-        JobHandle job = start(run -> {
-            long start = world.time.nanos();
-            Callable<String> upload = () -> run.step("upload", () -> {
-                pause(Duration.ofMillis(200));
-                if (run.attempt() == 1) {
-                    throw new CallException("flaky", "only in the first attempt");
-                }
-                return "";
-            });
-            FutureTask<String> uploading = new FutureTask<>(upload);
-            if (durations.isEmpty()) {
-                pause(Duration.ofMillis(100L * run.attempt()));
-                uploading = fork(upload);
-            } else { // as when this branch gets the only permit of a semaphore first
-                uploading.run();
-            }
-            act(run, "card");
-            if (run.attempt() == 1) {
-                act(run, "note");
-                throw new CallException("flaky", "the run ends before its step");
-            }
-            act(run, "receipt");
-            act(run, "note");
-            get(uploading, LONG);
-            durations.add(Duration.ofNanos(world.time.nanos() - start));
-        });
-
-        job.await(LONG);
-        assertThat(durations).hasSize(2).last().matches(time -> time.toMillis() < 2_000);
     }
 
     @Test
@@ -536,8 +507,8 @@ final class BranchPromisesTest {
         JobHandle job = start(run -> {
             long start = world.time.nanos();
             FutureTask<String> other = fork(() -> run.step("other", effect("other", MOMENT)));
+            assertThatThrownBy(() -> run.step("card", () -> String.valueOf(Integer.parseInt("busy"))));
             if (run.attempt() == 1) {
-                assertThatThrownBy(() -> run.step("card", () -> String.valueOf(Integer.parseInt("busy"))));
                 run.step("card", () -> {
                     get(other, LONG);
                     run.giveUp();
@@ -647,11 +618,11 @@ final class BranchPromisesTest {
     }
 
     @Test
-    void branchThatNewCodeLacksHoldsTheJobOnlyForAWhile() {
+    void independentStepThatNewCodeLacksHoldsTheJobOnlyForAWhile() {
         JobHandle job = start(run -> {
             FutureTask<JobSignal> go = fork(() -> run.waitForSignal("go"));
             if (effects.isEmpty()) {
-                act(run, "old");
+                actIndependently(run, "old");
             }
             act(run, get(go, LONG).name());
         });
@@ -795,6 +766,8 @@ final class BranchPromisesTest {
                         List.of(
                                 () -> run.step("kept", StepOption.KEEP_FAILURE, failing),
                                 () -> run.step("plain", failing)));
+            } else {
+                act(run, "race");
             }
         });
 

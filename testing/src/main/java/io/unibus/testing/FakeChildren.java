@@ -140,7 +140,7 @@ final class FakeChildren {
         return thrown instanceof JobFailureException failure && failure.delay().isEmpty();
     }
 
-    private static String codeOf(Exception thrown) {
+    static String codeOf(Exception thrown) {
         if (thrown instanceof JobFailureException failure) {
             return failure.code();
         }

@@ -51,9 +51,6 @@ final class FakeHost implements RunHost {
     private final Map<String, Duration> sleeps = new LinkedHashMap<>();
 
     @GuardedBy("this")
-    private final Map<String, Duration> pauses = new LinkedHashMap<>();
-
-    @GuardedBy("this")
     private final List<RunEvent> events = new ArrayList<>();
 
     /** The steps in which a queue would store the deadlines and the decisions of waits. */
@@ -210,13 +207,16 @@ final class FakeHost implements RunHost {
         return poll(name, isNew, Optional.ofNullable(sleeps.get(name)), () -> false, "its sleep", () -> true);
     }
 
-    /** {@inheritDoc} A fake takes it for a sleep that lasts until then. */
+    /** {@inheritDoc} That of a fake begins at 0, and passes only in waits. */
+    @Override
+    public synchronized long millis() {
+        return waits.now();
+    }
+
     @Override
     public synchronized Optional<Ended<Boolean>> pause(String name, long untilMillis) {
         requireRunning();
-        Duration left = Duration.ofMillis(Math.max(0, untilMillis - System.currentTimeMillis()));
-        boolean isNew = pauses.putIfAbsent(name, left) == null;
-        return poll(name, isNew, Optional.ofNullable(pauses.get(name)), () -> false, "its pause", () -> true);
+        return waits.pause(name, untilMillis) ? Optional.of(new Ended<>(true, untilMillis)) : Optional.empty();
     }
 
     @Override

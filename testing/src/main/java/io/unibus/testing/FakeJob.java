@@ -5,6 +5,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.run.RunAdvice;
 import io.unibus.client.internal.run.RunSteps;
 import io.unibus.client.internal.run.StepValue;
 import io.unibus.client.job.ChildJob;
@@ -209,7 +210,8 @@ public final class FakeJob implements IncomingJob {
      * earliest. A run after a permanent failure is a retry, which keeps only the children that are done.
      *
      * @throws IllegalStateException if the handler would wait for ever; provide what it waits for, and run it again
-     * @throws CallException {@code abandoned} if the handler gives up or hands the job back, or the code of a cancellation
+     * @throws CallException {@code abandoned} if the handler gives up or hands the job back; {@code replay-diverged} if a queue
+     *     would leave the job stuck; or the code of a cancellation
      * @throws Exception what the handler throws
      */
     public CallPart run(JobHandler handler) throws Exception {
@@ -237,7 +239,12 @@ public final class FakeJob implements IncomingJob {
     }
 
     private synchronized void noteFailure(Exception thrown) {
-        hasFailed = FakeChildren.isPermanent(thrown);
+        hasFailed = FakeChildren.isPermanent(thrown)
+                || stepRun.advice().filter(RunAdvice::isFinal).isPresent();
+    }
+
+    private synchronized boolean hasFailed() {
+        return hasFailed;
     }
 
     private synchronized void begin() {
@@ -460,6 +467,10 @@ public final class FakeJob implements IncomingJob {
                     : Optional.of(new JobResult(WORKER, number, attempt(number).run(handler)));
         } catch (EndlessWaitException e) {
             return Optional.empty();
+        } catch (Exception e) {
+            throw hasFailed()
+                    ? JobFailureException.permanent(FakeChildren.codeOf(e), String.valueOf(e.getMessage()))
+                    : e;
         }
     }
 

@@ -29,6 +29,16 @@ final class FakeWaits {
         return Optional.of(endOf(wait)).filter(end -> !isNew && end <= now);
     }
 
+    long now() {
+        return now;
+    }
+
+    /** Returns whether a wait for a time has ended. */
+    boolean pause(String name, long until) {
+        waits.put(name, new Wait(false, now, until, () -> false, "its pause"));
+        return until <= now;
+    }
+
     private static long endOf(Wait wait) {
         return wait.isProvided().getAsBoolean() ? wait.begun() : wait.deadline();
     }

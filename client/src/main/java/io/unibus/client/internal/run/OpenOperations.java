@@ -3,6 +3,7 @@ package io.unibus.client.internal.run;
 import io.unibus.client.internal.run.RunOperation.Kind;
 import io.unibus.client.internal.run.RunOperation.State;
 import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.StepOption;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,12 +20,10 @@ final class OpenOperations {
     /** The steps that threw, for as long as another try can take over their inner steps. */
     private final Map<String, RunOperation> failed = new HashMap<>();
 
-    /** The steps that threw and that a replay would run again, by their stored names. */
-    private final Map<String, RunOperation> repeatable = new LinkedHashMap<>();
-
     private int begun;
 
-    RunOperation add(String service, String name, Kind kind, List<RunOperation> outer) {
+    RunOperation add(
+            String service, String name, Kind kind, List<RunOperation> outer, StepOption option, boolean isLoose) {
         // A name that was used inside a step belongs to that step until it ends.
         if (open.containsKey(name)
                 || all().anyMatch(operation -> operation.inner.containsKey(name) && !outer.contains(operation))) {
@@ -32,14 +31,11 @@ final class OpenOperations {
                     "step-overlap",
                     "two steps named '" + name + "' overlap, so a replay could swap them: give each its own name");
         }
-        if (kind.isWait() && outer.stream().anyMatch(step -> step.hasTimeOut)) {
+        if (kind.isWait() && kind != Kind.PAUSE && outer.stream().anyMatch(step -> step.hasTimeOut)) {
             throw JobFailureException.permanent(
                     "step-overlap",
                     "'" + name
                             + "' waits inside a step with a time-out, which no replay could measure: race it against a sleep");
-        }
-        if (kind.isWait() && !repeatable.isEmpty()) {
-            StepLog.waitAfterFailure(service, repeatable.keySet().iterator().next());
         }
         RunOperation earlier = failed.remove(name);
         if (earlier != null) {
@@ -48,26 +44,34 @@ final class OpenOperations {
         if (countOf(name) > 0) {
             StepLog.repeatedName(service, name);
         }
-        RunOperation operation =
-                new RunOperation(name, StepNames.stored(name, countOf(name) + 1), kind, ++begun, outer);
+        String stored = StepNames.stored(name, countOf(name) + 1);
+        RunOperation operation = new RunOperation(
+                name, kind == Kind.PAUSE ? StepNames.ofPause(stored) : stored, kind, ++begun, outer, option, isLoose);
         open.put(name, operation);
         return operation;
     }
 
-    /** @param isCounted whether the next use of its name is a new one */
+    /** @param isCounted whether the next use of its name is a new one, which it never is after a pause */
     void remove(RunOperation operation, boolean isCounted) {
         open.remove(operation.name);
-        if (isCounted) {
+        if (isCounted && operation.kind != Kind.PAUSE) {
             operation.inner.clear();
             setCount(operation, operation.name, countOf(operation.name) + 1);
-            repeatable
-                    .values()
-                    .removeIf(step -> step.stored.equals(operation.stored) || step.outer.contains(operation));
         } else if (!operation.inner.isEmpty()) {
             failed.put(operation.name, operation);
         }
-        if (operation.kind == Kind.STEP && operation.failure.isPresent() && !operation.keepsFailure) {
-            repeatable.put(operation.stored, operation);
+    }
+
+    /** Closes an operation with an error for its thread, unless it is closed. Its name does not count as used. */
+    void refuse(RunOperation operation, RuntimeException error) {
+        refuse(operation, error, /* isCounted= */ false);
+    }
+
+    void refuse(RunOperation operation, RuntimeException error, boolean isCounted) {
+        if (operation.state != State.CLOSED) {
+            remove(operation, isCounted);
+            operation.refusal = Optional.of(error);
+            operation.release(State.CLOSED);
         }
     }
 
@@ -95,10 +99,20 @@ final class OpenOperations {
                 .toList();
     }
 
-    /** Returns whether a poll is under way, or a step runs without an open operation inside it. */
-    boolean hasWork() {
+    /** Returns the operation that has no rival, and none inside it. */
+    Optional<RunOperation> lone() {
+        return all().reduce((earlier, later) -> later)
+                .filter(last -> rivalsOf(last).isEmpty());
+    }
+
+    /** Returns the polls that are under way, and the steps that run without an open operation inside them. */
+    Stream<RunOperation> working() {
         return in(State.STARTED)
-                .anyMatch(operation -> !operation.endsRun && inside(operation).isEmpty());
+                .filter(operation -> !operation.endsRun && inside(operation).isEmpty());
+    }
+
+    boolean hasWork() {
+        return working().findAny().isPresent();
     }
 
     /** Returns the note for a replay, which skips the inner operations of a step, and needs their counts to name later ones. */

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * @param isLoose whether an operation has begun on another thread than the handler's
  * @param role of an operation that begins
  * @param isPrompt whether an operation has begun in the handler's reaction to another event
- * @param counts those of the names inside a step that a replay does not run
+ * @param counts those of the names inside a step that a replay does not run. In a {@code pace}, it is the id of a gated step.
+ *     In a loose beginning that a timer may have caused, it is the id of the event before it.
  * @param error the stored error of a step that has failed. In a {@code keep}, it is a delay, a code and a message, each on a line.
  */
 public record RunEvent(
@@ -79,6 +80,11 @@ public record RunEvent(
     /** Returns an event that has only a kind, an id and an age. */
     public static RunEvent of(Kind kind, String operation, long age) {
         return new RunEvent(kind, operation, age, "", false, Role.UNKNOWN, false, "", "");
+    }
+
+    /** Returns an event that has none of the fields of a beginning. */
+    static RunEvent closing(Kind kind, String operation, long age, String counts, String error) {
+        return new RunEvent(kind, operation, age, "", false, Role.UNKNOWN, false, counts, error);
     }
 
     /** Returns empty for a kind of a later release. */

@@ -7,104 +7,43 @@ import io.unibus.client.ClientException;
 import io.unibus.client.internal.run.RunOperation.Kind;
 import io.unibus.client.internal.run.RunOperation.State;
 import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.IncomingJob;
-import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobSleepException;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
+import io.unibus.client.job.StepOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
- * Decides when the operations of one run start, and when the handler gets their outcomes. Each works on the thread that has begun it, and
- * waits here for its turns. The rules have the numbers of {@code docs/internals/job-runs.md}. Thread-safe.
+ * The lock and the entrance of one run's order, which {@code docs/internals/job-runs.md} specifies. Each operation works on the thread
+ * that has begun it, and waits here for its turns. {@link RunTurns} gives those. Thread-safe.
  */
 final class RunOrder {
-    private static final Duration FINISH_TIME = Duration.ofSeconds(60);
-
-    private record Watch(List<String> waits, RunHost.State state, CompletableFuture<RunHost.Wake> wake) {}
-
-    /** The causes of a cancel. One that is a part of a failure binds no later run. */
-    private enum Cause {
-        CHOICE,
-        FAILURE,
-        /** It counts as a failure if it directly follows one. */
-        UNKNOWN
-    }
-
     private final IncomingJob job;
     private final RunHost host;
     private final RunThreads threads;
     private final RefusalLimit refusals;
     private final Thread handler = Thread.currentThread();
-    private final CompletableFuture<Boolean> parked = new CompletableFuture<>();
     private final CompletableFuture<Boolean> finished = new CompletableFuture<>();
+    private final RunParts run;
+    private final RunTurns turns;
+    private final RunEnding ending;
     private volatile boolean isLoaded;
 
     @GuardedBy("this")
-    private final OpenOperations open = new OpenOperations();
-
-    @GuardedBy("this")
-    private final RunPast past = new RunPast();
-
-    @GuardedBy("this")
-    private final RunRecorder events;
-
-    /** The cancelled questions that the host has not withdrawn yet. */
-    @GuardedBy("this")
-    private final List<String> withdrawn = new ArrayList<>();
-
-    /** The threads that know that the job has parked. What they begin now is their reaction to that, such as an undo. */
-    @GuardedBy("this")
-    private final Set<Thread> sleepers = new HashSet<>();
-
-    @GuardedBy("this")
-    private final RunPace pace;
-
-    @GuardedBy("this")
-    private final RunHolds holds;
-
-    @GuardedBy("this")
-    private Optional<Watch> watch = Optional.empty();
-
-    /** The error that fails the whole run, whoever catches it. */
-    @GuardedBy("this")
-    private Optional<RuntimeException> fatal = Optional.empty();
-
-    @GuardedBy("this")
     private boolean mixesWaits;
-
-    @GuardedBy("this")
-    private boolean isSaving;
-
-    @GuardedBy("this")
-    private boolean isParking;
-
-    @GuardedBy("this")
-    private boolean isEnded;
-
-    /** True while rule 4a holds the head. */
-    @GuardedBy("this")
-    private boolean isHeld;
-
-    @GuardedBy("this")
-    private boolean hasWarnedOfChangedWait;
 
     RunOrder(IncomingJob job, RunHost host) {
         this.job = job;
         this.host = host;
         this.threads = host.threads();
-        this.events = new RunRecorder(host, past, open);
-        this.pace = new RunPace(threads, events, this::advance);
-        this.holds = new RunHolds(past, open, events, pace);
         this.refusals = new RefusalLimit(job);
+        this.run = RunParts.create(job, host, this::apply, error -> fail(error, List.of()));
+        this.turns = new RunTurns(job, run);
+        this.ending = new RunEnding(job, run, turns);
     }
 
     /** Reads the past, unless that is done. */
@@ -114,31 +53,74 @@ final class RunOrder {
             List<RunEvent> noted = host.past();
             synchronized (this) {
                 if (!isLoaded) {
-                    past.load(steps, noted);
+                    run.past().load(steps, noted);
                     isLoaded = true;
                 }
             }
         }
     }
 
-    RunOperation begin(String name, Kind kind, List<RunOperation> outer) {
+    RunOperation begin(String name, Kind kind, List<RunOperation> outer, StepOption option) {
+        return begin(name, kind, outer, option, Optional.empty());
+    }
+
+    private RunOperation begin(
+            String name, Kind kind, List<RunOperation> outer, StepOption option, Optional<FailedTry> after) {
         try {
-            return add(name, kind, outer);
+            load();
+            return add(name, kind, outer, option, after).orElseThrow(() -> refuseLate(name, kind));
         } catch (RuntimeException e) {
-            if (isOver(outer)) {
+            if (isOverInside(outer)) {
                 refusals.count(e, () -> abandonHandler(e));
             }
             throw e;
         }
     }
 
-    /** Returns whether nothing can ever begin again inside these steps. */
-    private synchronized boolean isOver(List<RunOperation> outer) {
-        return isEnded || hasStopped() || outer.stream().anyMatch(step -> step.isSealed);
+    /** Begins the pause after a try of a step. */
+    RunOperation beginPause(RunOperation step) {
+        return begin(step.name, Kind.PAUSE, step.outer, step.option, step.failedTry);
+    }
+
+    /** Returns empty if the job has parked. */
+    private synchronized Optional<RunOperation> add(
+            String name, Kind kind, List<RunOperation> outer, StepOption option, Optional<FailedTry> after) {
+        if (run.requests().isParking()) {
+            run.requests().noteLate(name);
+            return Optional.empty();
+        }
+        Optional<RuntimeException> refusal = ending.refusalInside(outer);
+        if (refusal.isPresent()) {
+            advance();
+            throw refusal.get();
+        }
+        boolean isLoose = outer.isEmpty() ? !Thread.currentThread().equals(handler) : outer.get(0).isLoose;
+        RunOperation operation = run.open().add(job.service(), name, kind, outer, option, isLoose);
+        operation.id = run.past().nextId(operation.stored);
+        operation.failedTry = after;
+        mixesWaits |= kind.isWait() && run.open().all().anyMatch(other -> other.kind.isWait() && other.kind != kind);
+        run.pace().begin(operation);
+        run.net().checkBeginning(operation, turns.heldHead());
+        run.replay().begin(operation);
+        run.errors().begin(operation);
+        run.events().begin(operation).ifPresent(step -> run.errors().timeOut(step, operation));
+        changed();
+        return Optional.of(operation);
+    }
+
+    private RuntimeException refuseLate(String name, Kind kind) {
+        run.requests().awaitParked();
+        return kind.isWait() || !job.isCancelled()
+                ? RunRequests.asleep(name)
+                : job.cancellation().orElseThrow();
+    }
+
+    private synchronized boolean isOverInside(List<RunOperation> outer) {
+        return ending.isOverInside(outer);
     }
 
     private synchronized boolean hasStopped() {
-        return isParking || fatal.isPresent() || job.isCancelled();
+        return ending.hasStopped();
     }
 
     private void abandonHandler(RuntimeException refusal) {
@@ -147,53 +129,22 @@ final class RunOrder {
         }
     }
 
-    private RunOperation add(String name, Kind kind, List<RunOperation> outer) {
-        load();
-        synchronized (this) {
-            if (!isParking) {
-                requireRunning(outer);
-                RunOperation operation = open.add(job.service(), name, kind, outer);
-                operation.id = past.takeId(operation.stored);
-                pace.begin(operation);
-                mixesWaits |= kind.isWait() && open.all().anyMatch(other -> other.kind.isWait() && other.kind != kind);
-                events.begin(operation, handler);
-                changed();
-                return operation;
-            }
-            if (sleepers.add(Thread.currentThread())) {
-                StepLog.late(job, name);
-            }
-        }
-        awaitParked();
-        throw kind.isWait() || !job.isCancelled()
-                ? asleep(name)
-                : job.cancellation().orElseThrow();
-    }
-
-    @GuardedBy("this")
-    private void requireRunning(List<RunOperation> outer) {
-        if (fatal.isPresent()) {
-            throw fail(fatal.get(), outer);
-        }
-        if (job.isCancelled() || (isEnded && outer.isEmpty())) {
-            throw ended();
-        }
-        if (outer.stream().anyMatch(step -> step.isSealed)) {
-            throw lost();
-        }
-    }
-
     /** Blocks until this step or wait may start, poll again or return. An interrupt cancels it. */
     void awaitTurn(RunOperation operation) {
         try {
             if (!operation.turn.isDone()) {
                 threads.await(operation.turn, BoundedWaits.FOR_EVER);
+                if (Thread.currentThread().isInterrupted()) { // its fallback may have brought that turn
+                    interrupt(operation);
+                }
             }
         } catch (ClientException e) {
-            cancel(operation, job.isCancelled() ? ended() : e);
+            cancel(
+                    operation,
+                    job.cancellation().map(ClientException.class::cast).orElse(e));
         }
         if (operation.refusal.orElse(null) instanceof JobSleepException) {
-            awaitParked();
+            run.requests().awaitParked();
         }
         if (operation.refusal.isPresent()) {
             throw operation.refusal.get();
@@ -202,20 +153,38 @@ final class RunOrder {
 
     synchronized void pending(RunOperation operation) {
         if (operation.isWithdrawn) { // during the poll that has stored it
-            withdrawn.add(operation.stored);
+            run.requests().withdraw(operation.stored);
             changed();
         }
         pause(operation, State.PENDING);
     }
 
-    synchronized void done(RunOperation operation, long time, Optional<Throwable> failure) {
+    /** Takes the value of an operation, with the time at which a wait has ended. */
+    synchronized void done(RunOperation operation, long time) {
         operation.time = time;
-        operation.failure = failure;
-        if (failure.orElse(null) instanceof JobSleepException && !isParking) { // the job itself has ended the attempt
-            parked.complete(true);
-            fallAsleep();
+        pause(operation, State.DONE);
+    }
+
+    /** @param error the stored form of the error, if a replay is to throw it again */
+    synchronized void failed(RunOperation operation, Throwable failure, String error) {
+        operation.failure = Optional.of(failure);
+        operation.error = error;
+        if (failure instanceof JobSleepException && !run.requests().isParking()) {
+            run.requests().noteParked();
         }
         pause(operation, State.DONE);
+    }
+
+    synchronized void failedTry(RunOperation step, FailedTry failed) {
+        step.failedTry = Optional.of(failed);
+        step.error = failed.text();
+        pause(step, State.DONE);
+    }
+
+    /** Makes the job stuck, since a step cannot throw its stored error again. That step gets no outcome. */
+    synchronized void stick(RunOperation step, String reason) {
+        run.net().stick(reason);
+        pause(step, State.DONE);
     }
 
     @GuardedBy("this")
@@ -228,396 +197,72 @@ final class RunOrder {
     }
 
     /** Closes an operation, and those inside it, with an error for its thread. Returns false if it is closed already. */
+    @CanIgnoreReturnValue
     synchronized boolean cancel(RunOperation operation, RuntimeException error) {
-        boolean wasOpen = drop(operation, error, error instanceof JobFailureException ? Cause.CHOICE : Cause.UNKNOWN);
+        boolean wasOpen = ending.cancel(operation, error);
         changed();
         return wasOpen;
     }
 
-    /**
-     * Cancels the operations inside a step, and refuses further ones. After its success, that is never a part of a failure. After the
-     * error of an operation, it is, even if another thread has begun an operation in between.
-     */
+    void interrupt(RunOperation operation) {
+        cancel(
+                operation,
+                job.cancellation()
+                        .orElseGet(() -> new CallException(
+                                CallException.CANCELLED, "'" + operation.name + "' was interrupted")));
+    }
+
+    /** Cancels the operations inside a step whose work has ended, and refuses further ones. */
     synchronized void seal(RunOperation step, boolean hasSucceeded, Optional<Throwable> error) {
-        Cause ofError = error.filter(events::isFailingWith).isPresent() ? Cause.FAILURE : Cause.UNKNOWN;
-        dropInner(step, hasSucceeded ? Cause.CHOICE : ofError);
+        ending.seal(step, hasSucceeded, error);
         changed();
     }
 
     @GuardedBy("this")
-    private void dropInner(RunOperation step, Cause cause) {
-        step.isSealed = true;
-        for (RunOperation inner : open.inside(step)) {
-            drop(inner, lost(), cause);
-        }
-    }
-
-    @GuardedBy("this")
-    private boolean drop(RunOperation operation, RuntimeException error, Cause cause) {
-        if (operation.state == State.CLOSED) {
-            return false;
-        }
-        dropInner(operation, cause);
-        boolean isChosen = !job.isCancelled()
-                && !isEnded
-                && (cause == Cause.CHOICE || (cause == Cause.UNKNOWN && !events.follows(RunEvent.Kind.FAIL)));
-        if (isChosen) {
-            if (operation.thread.equals(handler) && past.isClosedBy(operation.id, RunEvent.Kind.END)) {
-                fatal = Optional.of(
-                        fatal.orElse(
-                                new CallException(
-                                        "replay-diverged",
-                                        "'" + operation.name
-                                                + "' was cancelled, although an earlier run got its outcome: let a sleep of the job decide races")));
-            }
-            open.skipInner(
-                    operation,
-                    past.closingOf(operation.id).map(RunEvent::counts).orElse(""));
-            events.cancel(operation);
-            if (operation.kind == Kind.QUESTION) {
-                operation.isWithdrawn = true;
-                withdrawn.add(operation.stored);
-            }
-        }
-        refuse(operation, error, isChosen && operation.kind.isWait());
-        return true;
-    }
-
-    @GuardedBy("this")
-    private void refuse(RunOperation operation, RuntimeException error, boolean isCounted) {
-        if (operation.state != State.CLOSED) {
-            open.remove(operation, isCounted);
-            operation.refusal = Optional.of(error);
-            operation.release(State.CLOSED);
-        }
-    }
-
-    @GuardedBy("this")
     private void changed() {
-        if (isWatched(RunHost.State.IDLE) && !isParking) { // rule 1
-            watch(RunHost.State.RESUMING);
-        }
+        run.requests().resume();
+        advance();
+    }
+
+    private synchronized void apply(Runnable change) {
+        change.run();
         advance();
     }
 
     /** Applies the rules until the run must wait. */
-    private synchronized void advance() {
-        boolean wasHeld = isHeld;
-        isHeld = false;
-        if (isEnded || fatal.isPresent() || job.isCancelled()) {
-            windDown();
+    @GuardedBy("this")
+    private void advance() {
+        boolean wasHolding = turns.isHolding();
+        if (ending.isOver()) {
+            ending.windDown();
         } else {
-            boolean goesOn = true;
-            while (goesOn && !isSaving && !isParking && (watch.isEmpty() || isWatched(RunHost.State.BUSY))) {
-                goesOn = applyRule();
-            }
+            turns.advance();
         }
-        if (isHeld != wasHeld) {
-            host.setHeld(isHeld);
+        if (turns.isHolding() != wasHolding) {
+            host.setHeld(turns.isHolding());
         }
-    }
-
-    /** Applies the first of the rules 2 to 9 that fits, and returns whether another may follow at once. */
-    @GuardedBy("this")
-    private boolean applyRule() {
-        // Rule 2. Right after an interrupt, the handler may be about to fail, which withdraws nothing.
-        if (!withdrawn.isEmpty()
-                && (!events.follows(RunEvent.Kind.CANCEL) || open.all().anyMatch(step -> step.isSealed))) {
-            save();
-            return false;
+        if (ending.hasFinished()) {
+            finished.complete(true);
         }
-        RunPast known = past;
-        open.in(State.NEW).filter(known::repeats).forEach(operation -> operation.release(State.STARTED)); // rule 3
-        if (pace.awaitsBranch(open)) {
-            return false;
-        }
-        Optional<RunOperation> head = past.headOf(open);
-        if (head.isPresent()) { // rule 4
-            return followHead(head.get());
-        }
-        Optional<RunOperation> stored = open.all()
-                .filter(known::isStored)
-                .min(Comparator.comparingInt(operation -> known.indexOf(operation.stored)));
-        if (stored.isPresent()) { // rule 5
-            return stored.get().state == State.DONE && handOver(stored.get());
-        }
-        if (!start(operation -> operation.kind != Kind.STEP)
-                || open.all().anyMatch(RunOperation::isPolling)) { // rule 6
-            return false;
-        }
-        Optional<RunOperation> first = open.in(State.DONE).min(Comparator.comparingLong(operation -> operation.time));
-        if (first.isPresent()) { // rule 7
-            return handOver(first.get());
-        }
-        if (start(operation -> operation.kind == Kind.STEP)) { // rule 8
-            rest(); // rule 9
-        }
-        return false;
-    }
-
-    @GuardedBy("this")
-    private boolean followHead(RunOperation head) {
-        List<RunEvent> missed = past.missedBy(head);
-        if (!missed.isEmpty()) { // rule 4a
-            return hold(head, missed);
-        }
-        if (head.state == State.DONE) { // rule 4b
-            return handOver(head);
-        }
-        if (head.kind == Kind.STEP // rule 4c
-                && !past.isStored(head)
-                && (!open.inside(head).isEmpty()
-                        || holds.hasTimedOut(past.closingOf(head.id).orElseThrow()))) {
-            skip(head.id);
-            return true;
-        }
-        return head.state == State.PENDING && waitAgain(head); // rule 4d
-    }
-
-    @GuardedBy("this")
-    private boolean hold(RunOperation head, List<RunEvent> missed) {
-        RunHolds.Verdict verdict = holds.judge(head, missed);
-        if (verdict == RunHolds.Verdict.TIMED_OUT) {
-            StepLog.changed(job, RunEvent.nameIn(missed.get(0).operation()));
-            missed.stream().map(RunEvent::operation).distinct().forEach(this::skip);
-        }
-        isHeld = verdict == RunHolds.Verdict.HOLD;
-        return !isHeld;
-    }
-
-    /** Reopens the races of a wait that is pending again, unless the job may have acted on its outcome. Its rivals then only poll. */
-    @GuardedBy("this")
-    private boolean waitAgain(RunOperation head) {
-        RunPast known = past;
-        if (head.kind.isWait() && !open.rivalsOf(head).isEmpty()) {
-            List<String> reopened = past.idsToReopen(head.id);
-            if (!reopened.isEmpty()) {
-                reopened.forEach(this::skip);
-                return true;
-            }
-            start(operation -> operation.kind.isWait() && !known.isClosedBy(operation.id, RunEvent.Kind.CANCEL));
-            Optional<RunOperation> held = open.in(State.DONE)
-                    .filter(operation -> operation.kind.isWait()
-                            && known.closingOf(operation.id).isEmpty())
-                    .findFirst();
-            if (held.isPresent() && !hasWarnedOfChangedWait) {
-                hasWarnedOfChangedWait = true;
-                StepLog.heldByChangedWait(job, held.get().name, head.name);
-            }
-        }
-        rest();
-        return false;
-    }
-
-    private synchronized void skip(String id) {
-        events.skip(id);
-        for (RunOperation operation :
-                open.all().filter(one -> one.id.equals(id)).toList()) {
-            events.begin(operation, handler);
-        }
-    }
-
-    /** Starts new operations, and returns false if a decision must be saved first. */
-    @GuardedBy("this")
-    private boolean start(Predicate<RunOperation> chosen) {
-        for (RunOperation operation : open.in(State.NEW).filter(chosen).toList()) {
-            if (!operation.kind.isWait() && events.hasUnsavedDecision()) {
-                save();
-                return false;
-            }
-            if (operation.kind != Kind.QUESTION
-                    || open.in(State.STARTED).noneMatch(other -> other.kind == Kind.QUESTION)) {
-                operation.release(State.STARTED);
-            }
-        }
-        return true;
-    }
-
-    @GuardedBy("this")
-    @CanIgnoreReturnValue
-    private boolean handOver(RunOperation operation) {
-        events.handOver(operation);
-        open.remove(operation, operation.failure.isEmpty());
-        operation.release(State.CLOSED);
-        return true;
-    }
-
-    @GuardedBy("this")
-    private void rest() {
-        List<String> waits = pendingNames();
-        boolean isIdle = !waits.isEmpty() && !open.hasWork() && pace.mayIdle();
-        if (isIdle || !waits.equals(watch.map(Watch::waits).orElse(List.of()))) {
-            watch(isIdle ? RunHost.State.IDLE : RunHost.State.BUSY);
-        }
-    }
-
-    @GuardedBy("this")
-    private List<String> pendingNames() {
-        return open.in(State.PENDING).map(operation -> operation.stored).toList();
-    }
-
-    @GuardedBy("this")
-    private boolean isWatched(RunHost.State state) {
-        return watch.filter(last -> last.state() == state).isPresent();
-    }
-
-    @GuardedBy("this")
-    private void watch(RunHost.State state) {
-        if (state == RunHost.State.IDLE) {
-            events.send(); // the host replays no run in which a step has failed
-        }
-        List<String> waits = pendingNames();
-        Watch next = new Watch(waits, state, host.watch(waits, state));
-        watch = Optional.of(next);
-        var unused = next.wake().thenAccept(wake -> inBackground(() -> wake(next, wake)));
-    }
-
-    private void wake(Watch answered, RunHost.Wake wake) {
-        List<String> questions;
-        synchronized (this) {
-            if (!watch.equals(Optional.of(answered))) {
-                return;
-            }
-            watch = Optional.empty();
-            if (!wake.asksToPark() || isEnded) {
-                open.in(State.PENDING)
-                        .filter(operation -> wake.ready().contains(operation.stored))
-                        .forEach(operation -> operation.release(State.STARTED));
-                advance();
-                return;
-            }
-            events.send();
-            questions = List.copyOf(withdrawn);
-            fallAsleep();
-        }
-        try {
-            if (!questions.isEmpty()) {
-                save(questions);
-            }
-            host.park(answered.waits());
-        } finally {
-            parked.complete(true);
-        }
-    }
-
-    @GuardedBy("this")
-    private void fallAsleep() {
-        isParking = true;
-        for (RunOperation operation : open.all().toList()) {
-            sleepers.add(operation.thread);
-            refuse(operation, asleep(operation.name), false);
-        }
-    }
-
-    /** Holds a thread until the attempt has ended, so that its end counts neither as a result nor as a failure. */
-    private void awaitParked() {
-        awaitQuietly(parked, BoundedWaits.FOR_EVER);
-    }
-
-    /** Returns false if the limit passes before an event, an interrupt and the end of the attempt. */
-    private boolean awaitQuietly(CompletableFuture<?> event, Duration limit) {
-        try {
-            return event.isDone() || threads.await(event, limit);
-        } catch (ClientException e) {
-            return true;
-        }
-    }
-
-    @GuardedBy("this")
-    private void save() {
-        List<String> questions = List.copyOf(withdrawn);
-        withdrawn.clear();
-        isSaving = true;
-        inBackground(() -> {
-            save(questions);
-            synchronized (this) {
-                isSaving = false;
-                advance();
-            }
-        });
-    }
-
-    void save(List<String> questions) {
-        synchronized (this) {
-            withdrawn.removeAll(questions);
-        }
-        int receipt = send();
-        host.save(questions);
-        stored(receipt);
-    }
-
-    private void inBackground(Runnable task) {
-        threads.start(() -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                fail(e);
-            }
-        });
     }
 
     /** Takes a change of the branches of a race. */
-    synchronized void changePace(Consumer<RunPace> change) {
-        change.accept(pace);
-        advance();
+    void changePace(Consumer<RunPace> change) {
+        apply(() -> change.accept(run.pace()));
     }
 
-    /** Gives the new events to the host, and returns a receipt for {@link #stored}. */
-    synchronized int send() {
-        return events.send();
+    /** Reads or changes the state of the run in a way that gives no operation its turn. */
+    synchronized <T> T query(Function<RunParts, T> query) {
+        return query.apply(run);
     }
 
-    /** Takes note that a step was stored, and with it the events up to a receipt. */
-    void stored(int receipt) {
-        int known;
-        synchronized (this) {
-            events.saved(receipt);
-            known = past.stepCount();
-        }
-        List<String> names = host.steps(known);
-        synchronized (this) {
-            past.addSteps(known, names);
-        }
-    }
-
-    /** Returns the kept error with a delay that a step gets in place of its work. */
-    synchronized Optional<JobFailureException> keptRetryOf(RunOperation step) {
-        Optional<RunEvent> keep = past.keepOf(step.id);
-        open.skipInner(step, keep.map(RunEvent::counts).orElse(""));
-        return keep.map(event -> StepFailures.retryOf(event.error()));
-    }
-
-    /** Returns the open question of a name. If an earlier run has withdrawn it or left it open, its thread gets the time to begin it. */
-    Optional<RunOperation> questionNamed(String name) {
-        load();
-        for (long waited = 0;
-                waited < RunHolds.TIMEOUT_MILLIS && isExpected(name);
-                waited += threads.turn().toMillis()) {
-            threads.await(new CompletableFuture<>(), threads.turn());
-        }
-        return query(operations -> operations.named(name)).filter(operation -> operation.kind == Kind.QUESTION);
-    }
-
-    private synchronized boolean isExpected(String name) {
-        String id = past.nextId(StepNames.stored(name, open.countOf(name) + 1));
-        boolean wasWithdrawn = past.isClosedBy(id, RunEvent.Kind.CANCEL) && past.isNext(id);
-        boolean isStillOpen =
-                past.hasBegun(id) && past.closingOf(id).isEmpty() && events.isBeyondPast(Thread.currentThread());
-        return open.named(name).isEmpty() && (wasWithdrawn || isStillOpen);
-    }
-
-    synchronized void warnOfUnusedStep() {
-        if (!events.isEmpty() && !job.isCancelled()) {
-            past.unusedStep().ifPresent(name -> StepLog.unused(job.service(), name));
-        }
-    }
-
-    synchronized <T> T query(Function<OpenOperations, T> query) {
-        return query.apply(open);
+    /** Takes no beginning for the effect of a timer. */
+    synchronized void ignoreLateness() {
+        run.events().ignoreLateness();
     }
 
     synchronized void skipInner(RunOperation step, String note) {
-        open.skipInner(step, note);
+        run.open().skipInner(step, note);
     }
 
     /** Returns whether a question and a wait of another kind have been open together. */
@@ -625,35 +270,86 @@ final class RunOrder {
         return mixesWaits;
     }
 
-    synchronized boolean skipCausesOf(Throwable thrown) {
-        return events.skipCausesOf(thrown);
+    /** Gives the new events to the host, which stores them with the next step. */
+    synchronized void send() {
+        run.events().send();
     }
 
-    /** Refuses all further operations, and returns the first error that has caused this. */
-    synchronized RuntimeException fail(RuntimeException error) {
-        fatal = Optional.of(fatal.orElse(error));
-        advance();
-        return fatal.orElseThrow();
-    }
-
-    /** Fails the run with an error that is thrown inside these steps. Their work may catch it, so they store nothing. */
-    synchronized RuntimeException fail(RuntimeException error, List<RunOperation> around) {
-        RuntimeException first = fatal.orElse(error);
-        for (RunOperation step : around) {
-            refuse(step, first, false);
+    /** Takes note that a step was stored. */
+    void stored() {
+        int known = query(parts -> parts.past().stepCount());
+        List<String> names = host.steps(known);
+        synchronized (this) {
+            run.past().addSteps(known, names);
         }
-        return fail(first);
+    }
+
+    /** Has the host withdraw a cancelled question. */
+    void withdraw(RunOperation question) {
+        synchronized (this) {
+            run.requests().leaveWithdrawal(question.stored);
+            run.events().send();
+        }
+        host.save(List.of(question.stored));
+    }
+
+    /** Returns the open question of a name. If an earlier run has withdrawn it or left it open, its thread gets the time to begin it. */
+    Optional<RunOperation> questionNamed(String name) {
+        load();
+        for (long waited = 0;
+                waited < RunNet.MARGIN_MILLIS && isExpected(name);
+                waited += threads.turn().toMillis()) {
+            threads.await(new CompletableFuture<>(), threads.turn());
+        }
+        return query(parts -> parts.open().named(name)).filter(operation -> operation.kind == Kind.QUESTION);
+    }
+
+    /** Returns the first of some names whose next use an earlier run has begun, or else the first of all. */
+    String notedAmong(List<String> names) {
+        load();
+        return query(parts -> names.stream()
+                .filter(name ->
+                        parts.open().named(name).isEmpty() && parts.past().hasBegun(nextIdOf(name)))
+                .findFirst()
+                .orElse(names.get(0)));
+    }
+
+    private synchronized String nextIdOf(String name) {
+        return run.past().nextId(StepNames.stored(name, run.open().countOf(name) + 1));
+    }
+
+    private synchronized boolean isExpected(String name) {
+        RunPast past = run.past();
+        String id = nextIdOf(name);
+        boolean wasWithdrawn = past.isClosedBy(id, RunEvent.Kind.CANCEL) && past.isNext(id);
+        boolean isStillOpen = past.hasBegun(id)
+                && past.closingOf(id).isEmpty()
+                && run.events().isBeyondPast(Thread.currentThread());
+        return run.open().named(name).isEmpty() && (wasWithdrawn || isStillOpen);
+    }
+
+    /** Fails the run with an error that is thrown inside these steps, and returns the first error that has failed it. */
+    @CanIgnoreReturnValue
+    synchronized RuntimeException fail(RuntimeException error, List<RunOperation> around) {
+        RuntimeException first = ending.fail(error, around);
+        advance();
+        return first;
     }
 
     /** Returns the error that fails the whole run. */
     synchronized Optional<RuntimeException> failure() {
-        return fatal;
+        return ending.fatal();
     }
 
     synchronized void requireSound() {
-        if (fatal.isPresent()) {
-            throw fatal.get();
+        if (ending.fatal().isPresent()) {
+            throw ending.fatal().get();
         }
+    }
+
+    /** Checks that a replay may end as its handler has, with an error or without one. */
+    synchronized void checkEnd(Optional<Throwable> thrown) {
+        ending.checkEnd(thrown);
     }
 
     /** @param around the steps within which the caller runs, for which it must not wait */
@@ -661,56 +357,44 @@ final class RunOrder {
         boolean hasParked;
         synchronized (this) {
             around.forEach(step -> step.endsRun = true);
-            isEnded = true;
-            hasParked = isParking;
-            events.stop();
+            hasParked = run.requests().isParking();
+            ending.endHandler();
             advance();
         }
-        if (hasParked) {
-            awaitParked();
-        } else if (!job.isCancelled() && !awaitQuietly(finished, FINISH_TIME)) {
-            StepLog.unfinished(job, FINISH_TIME.toSeconds());
+        if (!hasParked
+                && !job.isCancelled()
+                && !run.requests().awaitQuietly(finished, RunTurns.FINISH_TIME)
+                && finished.complete(false)) {
+            StepLog.unfinished(job, RunTurns.FINISH_TIME.toSeconds());
+        }
+        if (parksAtEnd()) {
+            run.requests().awaitParked();
         }
     }
 
-    /** Lets the steps of a run that is over finish in any order, and drops its waits together with the steps around them. */
-    @GuardedBy("this")
-    private void windDown() {
-        for (RunOperation operation : open.all().toList()) {
-            boolean mayStart = fatal.isEmpty()
-                    && !past.isClosedBy(operation.id, RunEvent.Kind.CANCEL)
-                    && (!operation.kind.isWait() || !operation.outer.isEmpty());
-            if (operation.state == State.DONE) {
-                handOver(operation);
-            } else if (operation.state == State.NEW && mayStart) {
-                operation.release(State.STARTED);
-            } else if (operation.state == State.NEW || operation.state == State.PENDING) {
-                RuntimeException error = fatal.orElseGet(this::ended);
-                for (RunOperation step : operation.outer) {
-                    refuse(step, error, false);
-                }
-                refuse(operation, error, false);
+    private synchronized boolean parksAtEnd() {
+        return ending.parksAtEnd();
+    }
+
+    /** Stores what the next attempt needs after the handler has failed, and returns the advice on that failure. */
+    Optional<RunAdvice> prepareRetry(Throwable thrown) {
+        RunErrors.Sequel sequel;
+        synchronized (this) {
+            if (!isLoaded || job.isCancelled() || run.requests().isParking()) {
+                return Optional.empty();
             }
+            sequel = run.errors().prepareRetry(thrown, ending.fatal().isPresent());
         }
-        if (watch.isPresent()) {
-            watch = Optional.empty();
-            var unused = host.watch(List.of(), RunHost.State.BUSY);
+        try {
+            if (sequel.mustSave()) {
+                host.save(List.of());
+            }
+            if (sequel.restarts()) {
+                host.restart();
+            }
+        } catch (ClientException e) { // without its mark, the next attempt only repeats the errors of this one
+            ClientLog.debug("job {0} could not note the failure of its attempt: {1}", JobLabel.of(job), e.getMessage());
         }
-        if (isEnded && !open.hasWork()) {
-            finished.complete(true);
-        }
-    }
-
-    private CallException ended() {
-        return job.cancellation()
-                .orElseGet(() -> new CallException(CallException.ENDED, "the handler of the job has returned"));
-    }
-
-    private static CallException lost() {
-        return new CallException(CallException.CANCELLED, "the step around this one has ended without it");
-    }
-
-    private static JobSleepException asleep(String name) {
-        return new JobSleepException("'" + name + "'");
+        return sequel.advice();
     }
 }

@@ -7,11 +7,12 @@ import java.util.stream.Collectors;
 
 /** Gives the threads of a handler time to react, since nothing tells whether they are about to. Guarded by its {@link RunOrder}. */
 final class RunPace {
-    /** The time that a branch of a race gets to begin its next operation, or to win. */
-    private static final long BRANCH_MILLIS = 250;
+    /** The time that a thread gets to begin its next operation, or to win its race. */
+    static final long REACTION_MILLIS = 250;
 
     private final RunThreads threads;
-    private final RunRecorder events;
+    private final RunEvents events;
+    private final OpenOperations open;
     private final Runnable onAlarm;
     private final Thread handler = Thread.currentThread();
     private final Set<Thread> branches = new HashSet<>();
@@ -21,9 +22,10 @@ final class RunPace {
     /** The age at which the last alarm rings. */
     private long alarm;
 
-    RunPace(RunThreads threads, RunRecorder events, Runnable onAlarm) {
+    RunPace(RunThreads threads, RunEvents events, OpenOperations open, Runnable onAlarm) {
         this.threads = threads;
         this.events = events;
+        this.open = open;
         this.onAlarm = onAlarm;
     }
 
@@ -31,7 +33,7 @@ final class RunPace {
         usesThreads |= !operation.thread.equals(handler) && !branches.contains(operation.thread);
     }
 
-    /** Returns whether operations have begun on threads that the run has not started. */
+    /** Returns whether operations have begun on other threads than those of the handler and its races. */
     boolean usesThreads() {
         return usesThreads;
     }
@@ -50,28 +52,48 @@ final class RunPace {
     }
 
     /** Returns whether a branch of a race is outside all operations, and still has time. */
-    boolean awaitsBranch(OpenOperations open) {
-        boolean isRunning = unstartedBranches > 0
+    boolean awaitsBranch() {
+        return hasRunningBranch() && !isQuietFor(REACTION_MILLIS);
+    }
+
+    private boolean hasRunningBranch() {
+        return unstartedBranches > 0
                 || (!branches.isEmpty()
                         && !open.all()
                                 .map(operation -> operation.thread)
                                 .collect(Collectors.toSet())
                                 .containsAll(branches));
-        return isRunning && !isQuietFor(BRANCH_MILLIS);
     }
 
-    boolean mayIdle() {
-        return !usesThreads || isQuietFor(threads.turn().toMillis());
+    /** Returns whether the handler or one of its races runs code that can begin an operation, and does not just wait for its turn. */
+    boolean canGoOn() {
+        return open.all().noneMatch(operation -> operation.thread.equals(handler))
+                || open.working().anyMatch(operation -> !operation.isLoose)
+                || hasRunningBranch();
+    }
+
+    /** Returns whether what the handler does now may be its reaction to the last event. */
+    boolean isReacting() {
+        return events.age() - events.ageOfLastEvent() < REACTION_MILLIS;
+    }
+
+    /** Returns the time that threads outside the run's knowledge get before it acts without them. */
+    long turnOfThreads() {
+        return usesThreads ? threads.turn().toMillis() : 0;
     }
 
     /** Returns whether nothing has happened for a time. If not, the alarm rings by then. */
     boolean isQuietFor(long millis) {
+        return hasReached(events.ageOfLastEvent() + millis);
+    }
+
+    /** Returns whether the run has an age. If not, the alarm rings by then. */
+    boolean hasReached(long age) {
         long now = events.age();
-        long end = events.ageOfLastEvent() + millis;
-        if (end > now && (alarm <= now || end < alarm)) {
-            alarm = end;
-            threads.schedule(Duration.ofMillis(end - now), onAlarm);
+        if (age > now && (alarm <= now || age < alarm)) {
+            alarm = age;
+            threads.schedule(Duration.ofMillis(age - now), onAlarm);
         }
-        return end <= now;
+        return age <= now;
     }
 }

@@ -1,189 +1,138 @@
 package io.unibus.client.internal.run;
 
 import io.unibus.client.internal.run.RunEvent.Kind;
+import io.unibus.client.internal.run.RunEvent.Role;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The steps and events of a job's earlier runs, and which of the events have happened again. Guarded by its {@link RunOrder}. */
 final class RunPast {
-    /** The place of a closing that is not noted, and the index of a step that is not stored. */
-    static final int NONE = Integer.MAX_VALUE;
+    /** The index of a step that is not stored. */
+    private static final int NOT_STORED = Integer.MAX_VALUE;
 
-    /** The quiet after which a beginning may be the effect of a timer. */
-    static final long TIMER_MILLIS = 50;
-
-    /** The length of a hold that only its time-out ends. */
-    static final long ENDLESS = Integer.MAX_VALUE;
-
-    /** The longest hold for prompt events in a replay that has left its order. */
-    private static final long SHORT_HOLD_MILLIS = 1_000;
-
-    /** A hold for older events is left to its time-out. It would become the step's duration, and so delay each later replay. */
-    private static final long YOUNG_MILLIS = 5_000;
-
-    /** The events of one id. */
-    private static final class Span {
-        final RunEvent beginning;
-        final int from;
-        final Set<String> outer = new HashSet<>();
-        int to = NONE;
-        Optional<RunEvent> closing = Optional.empty();
-        Optional<RunEvent> keep = Optional.empty();
-
-        /** The milliseconds between the event before it and its beginning. */
-        long quiet;
-
-        /** The places of its second beginning, and of the first event that has overtaken it. */
-        int again = NONE;
-
-        int overtakenFrom = NONE;
-
-        /** True if it began after a quiet, also one at the start of a later run. */
-        boolean isLate;
-
-        /** True once its hold has ended, so that it misses nothing. */
-        boolean isReleased;
-
-        Span(RunEvent beginning, int from) {
-            this.beginning = beginning;
-            this.from = from;
+    /** An event that has not happened again. */
+    record Missed(PastOperation operation, int place) {
+        RunEvent event() {
+            return operation.eventAt(place);
         }
     }
 
     private final Map<String, Integer> steps = new HashMap<>();
+    private final PastNotes notes = new PastNotes();
 
-    /** The events by their ids, in the order of their beginnings. */
-    private final Map<String, Span> spans = new LinkedHashMap<>();
+    /** The ids of the operations directly inside each step. */
+    private final Map<String, List<String>> inner = new HashMap<>();
 
-    /** The steps with noted operations inside. */
-    private final Set<String> outers = new HashSet<>();
+    /** The ids that this run has used. */
+    private final Set<String> used = new HashSet<>();
 
-    /** The operations with a noted cancel, also the void ones. */
-    private final List<Span> cancelled = new ArrayList<>();
-
-    /** The ids that are void, or that this run has used. */
-    private final Set<String> taken = new HashSet<>();
+    /** The ids whose events do not count. */
+    private final Set<String> voided = new HashSet<>();
 
     /** The beginnings and closings that have not happened again, by their places. */
-    private final NavigableMap<Integer, Span> awaited = new TreeMap<>();
+    private final NavigableMap<Integer, PastOperation> awaited = new TreeMap<>();
 
-    /** The operations that began before this place overlap with one whose hold has ended, so they have left their order too. */
-    private int batchEnd = -1;
+    /** The steps and spawns that must begin again before anything new starts. */
+    private final NavigableMap<Integer, PastOperation> binding = new TreeMap<>();
 
-    /** The steps that began before this place keep their holds while the replay is in order, since a timer may be running around them. */
-    private int batchStart;
+    /** Such operations of other threads, or of old workers. They only keep errors final. */
+    private final NavigableMap<Integer, PastOperation> loose = new TreeMap<>();
 
-    private long[] times = {};
+    /** Those of the loose ones that a timer may have caused. They bind until a paced replay has left them out. */
+    private final NavigableMap<Integer, PastOperation> late = new TreeMap<>();
+
+    /** The ids of the operations whose holds have ended in vain. */
+    private final Set<String> released = new HashSet<>();
 
     void load(List<String> stored, List<RunEvent> events) {
-        times = timesOf(events);
         addSteps(0, stored);
-        for (int place = 0; place < events.size(); place++) {
-            add(events.get(place), place);
-        }
-        for (Span span : spans.values()) {
-            span.quiet = span.from == 0
-                    ? 0
-                    : span.beginning.age() - events.get(span.from - 1).age();
-            span.isLate = span.from > 0
-                    && span.beginning.counts().isEmpty()
-                    && times[span.from] - times[span.from - 1] >= TIMER_MILLIS;
-            String outer = span.beginning.outer();
-            while (!outer.isEmpty() && span.outer.add(outer)) {
-                outer = spanOf(outer).map(next -> next.beginning.outer()).orElse("");
+        notes.read(events, name -> indexOf(name) != NOT_STORED);
+        all().filter(operation -> !operation.beginning.outer().isEmpty())
+                .forEach(operation -> inner.computeIfAbsent(operation.beginning.outer(), first -> new ArrayList<>())
+                        .add(operation.id));
+        voided.addAll(voidIds());
+        all().filter(operation -> !voided.contains(operation.id)).forEach(this::await);
+    }
+
+    private Stream<PastOperation> all() {
+        return notes.operations.values().stream();
+    }
+
+    /** Returns the ids inside the steps that do no work, and the tries without an error whose step a later one has stored. */
+    private Set<String> voidIds() {
+        Set<String> ids = new HashSet<>();
+        for (String step : inner.keySet()) {
+            if (!ids.contains(step) && (isStored(step) || is(step, PastOperation::isUnfinished))) {
+                ids.addAll(idsInside(step));
             }
         }
-        spans.forEach((id, span) -> {
-            if (isClosedBy(id, Kind.CANCEL)) {
-                cancelled.add(span);
-            }
-            if (isReplaced(id) || span.outer.stream().anyMatch(this::skipsWork)) {
-                taken.add(id);
-            }
-        });
-        spans.keySet().removeAll(taken);
-        for (Span span : spans.values()) {
-            outers.addAll(span.outer);
-            if (!span.beginning.isLoose()) {
-                awaited.put(span.from, span);
-                span.closing.ifPresent(closing -> awaited.put(span.to, span));
+        all().filter(step -> step.isClosedBy(Kind.FAIL) && step.failure().isEmpty())
+                .filter(step -> isStored(step.id) && notes.nextTryOf(step).isPresent())
+                .forEach(step -> ids.add(step.id));
+        return ids;
+    }
+
+    private Set<String> idsInside(String step) {
+        if (!inner.containsKey(step)) {
+            return Set.of();
+        }
+        Set<String> found = new HashSet<>();
+        Deque<String> left = new ArrayDeque<>(List.of(step));
+        while (!left.isEmpty()) {
+            inner.getOrDefault(left.pop(), List.of()).stream()
+                    .filter(found::add)
+                    .forEach(left::push);
+        }
+        return found;
+    }
+
+    private Stream<PastOperation> inside(String step) {
+        return idsInside(step).stream().flatMap(id -> find(id).stream());
+    }
+
+    private void await(PastOperation operation) {
+        boolean isLoose = operation.beginning.isLoose();
+        if (!isLoose || operation.isLate) {
+            awaited.put(operation.from, operation);
+        }
+        if (!isLoose && operation.closing.isPresent()) {
+            awaited.put(operation.to, operation);
+        }
+        if (operation.role != Role.FREE
+                && (mayHaveActed(operation) || inside(operation.id).anyMatch(this::mayHaveActed))) {
+            boolean isOld = isOld(operation.id);
+            (isLoose || isOld ? loose : binding).put(operation.from, operation);
+            if (operation.isLate && !isOld) {
+                late.put(operation.from, operation);
             }
         }
     }
 
-    /** Returns the times of events on one clock. An age that falls belongs to the next run. */
-    private static long[] timesOf(List<RunEvent> events) {
-        long[] times = new long[events.size()];
-        for (int place = 1; place < times.length; place++) {
-            long before = events.get(place - 1).age();
-            long age = events.get(place).age();
-            times[place] = times[place - 1] + (age < before ? age : age - before);
-        }
-        return times;
+    private boolean mayHaveActed(PastOperation operation) {
+        return operation.role != Role.FREE && !operation.isClosedBy(Kind.FAIL) && !listens(operation);
     }
 
-    private void add(RunEvent event, int place) {
-        switch (event.kind()) {
-            case BEGIN -> {
-                Span first = spans.putIfAbsent(event.operation(), new Span(event, place));
-                if (first != null && first.again == NONE) {
-                    first.again = place;
-                    first.overtakenFrom =
-                            spanOf(event.counts()).map(span -> span.from).orElse(place);
-                }
-            }
-            case SKIP -> spans.remove(event.operation());
-            case RETRY, PROBE, PACE -> {}
-            case KEEP -> spanOf(event.operation()).ifPresent(span -> span.keep = Optional.of(event));
-            case END, FAIL, CANCEL ->
-                spanOf(event.operation()).filter(span -> span.to == NONE).ifPresent(span -> {
-                    span.to = place;
-                    span.closing = Optional.of(event);
-                });
-        }
+    /** Returns whether an operation is a question or a wait for a signal, by which a job does not act. */
+    private boolean listens(PastOperation operation) {
+        String name = operation.name();
+        return operation.role != Role.BINDS
+                && StepNames.isOfQuestionOrSignal(name)
+                && (indexOf(name) == NOT_STORED
+                        || steps.keySet().stream().anyMatch(step -> StepNames.storesQuestion(step, name)));
     }
 
-    private boolean skipsWork(String id) {
-        return indexOf(RunEvent.nameIn(id)) != NONE
-                || isClosedBy(id, Kind.CANCEL)
-                || keepOf(id).isPresent();
-    }
-
-    /** Returns whether a later try has stored the step that this one has failed to. */
-    private boolean isReplaced(String id) {
-        return isClosedBy(id, Kind.FAIL)
-                && keepOf(id).isEmpty()
-                && indexOf(RunEvent.nameIn(id)) != NONE
-                && spans.containsKey(nextTry(id));
-    }
-
-    private static String nextTry(String id) {
-        return (Integer.parseInt(id.substring(0, id.indexOf(' '))) + 1) + " " + RunEvent.nameIn(id);
-    }
-
-    /** Returns the last try after a failed one, if its run was cut off before it closed. */
-    Optional<String> unclosedRetryOf(String id) {
-        String last = id;
-        while (isClosedBy(last, Kind.FAIL) && spans.containsKey(nextTry(last))) {
-            last = nextTry(last);
-        }
-        return Optional.of(last)
-                .filter(retry -> !retry.equals(id) && closingOf(retry).isEmpty());
-    }
-
-    private Optional<Span> spanOf(String id) {
-        return Optional.ofNullable(spans.get(id));
-    }
+    // The stored steps
 
     int stepCount() {
         return steps.size();
@@ -198,238 +147,287 @@ final class RunPast {
     /** Returns the index of a step's value or kept failure in the ledger. */
     int indexOf(String stored) {
         Integer value = steps.get(stored);
-        return value != null ? value : steps.getOrDefault(StepNames.ofFailure(stored), NONE);
+        return value != null ? value : steps.getOrDefault(StepNames.ofFailure(stored), NOT_STORED);
     }
 
-    String takeId(String stored) {
-        String id = nextId(stored);
-        taken.add(id);
-        return id;
+    boolean isStored(RunOperation operation) {
+        return operation.kind == RunOperation.Kind.STEP && indexOf(operation.stored) != NOT_STORED;
     }
+
+    private boolean isStored(String id) {
+        return indexOf(RunEvent.nameIn(id)) != NOT_STORED;
+    }
+
+    // The marks
+
+    boolean isMarked(Kind mark) {
+        return notes.marks.contains(mark);
+    }
+
+    boolean isPaced() {
+        return isMarked(Kind.PACE);
+    }
+
+    boolean followsFailedAttempt() {
+        return isMarked(Kind.RETRY) || isMarked(Kind.PROBE);
+    }
+
+    /** Returns the ids of the new steps at which replays have diverged. */
+    Set<String> stuckAt() {
+        return notes.stuckAt;
+    }
+
+    // The noted operations
 
     String nextId(String stored) {
         int number = 1;
-        while (taken.contains(number + " " + stored)) {
+        while (used.contains(number + " " + stored) || voided.contains(number + " " + stored)) {
             number++;
         }
         return number + " " + stored;
     }
 
-    /** Takes an event of this run, and returns whether it is new. */
-    boolean happen(RunEvent event) {
-        Span span = spans.get(event.operation());
-        if (span == null) {
-            return true;
-        }
-        return switch (event.kind()) {
-            case BEGIN -> {
-                awaited.remove(span.from);
-                yield false;
-            }
-            case SKIP -> {
-                awaited.remove(span.from);
-                awaited.remove(span.to);
-                spans.remove(event.operation());
-                yield true;
-            }
-            case KEEP -> span.keep.isEmpty();
-            case RETRY, PROBE, PACE -> true;
-            case END, FAIL, CANCEL -> {
-                awaited.remove(span.to);
-                giveUpInner(event);
-                yield span.to == NONE;
-            }
-        };
+    Optional<PastOperation> find(String id) {
+        return notes.find(id);
     }
 
-    /** Stops waiting for the operations inside a step that closes, and for the later tries of one that has succeeded at last. */
-    private void giveUpInner(RunEvent closing) {
-        String id = closing.operation();
-        if (closing.kind() == Kind.END && isClosedBy(id, Kind.FAIL)) {
-            release(id);
-            batchStart = 0; // what the failure has caused will not happen
-            awaited.values()
-                    .removeIf(span -> Stream.concat(Stream.of(span.beginning.operation()), span.outer.stream())
-                            .anyMatch(other -> RunEvent.nameIn(other).equals(RunEvent.nameIn(id))));
-        } else if (outers.contains(id)) {
-            awaited.values().removeIf(span -> span.outer.contains(id));
-        }
+    /** Returns whether an operation is noted, and meets a condition. */
+    boolean is(String id, Predicate<PastOperation> condition) {
+        return find(id).filter(condition).isPresent();
     }
 
     boolean hasBegun(String id) {
-        return spans.containsKey(id);
-    }
-
-    /** Returns whether an operation has a noted beginning, but neither a closing nor a second beginning. */
-    boolean mayBeginAgain(String id) {
-        return spanOf(id).filter(span -> span.to == NONE && span.again == NONE).isPresent();
-    }
-
-    /** Returns the place from which an operation counts as open. That is its second beginning, once only overtaking events lie before that. */
-    private int startOf(Span span) {
-        Integer next = awaited.higherKey(span.from);
-        return span.again < span.to && (next == null || next >= span.overtakenFrom) ? span.again : span.from;
+        return find(id).isPresent();
     }
 
     Optional<RunEvent> closingOf(String id) {
-        return spanOf(id).flatMap(span -> span.closing);
+        return find(id).flatMap(operation -> operation.closing);
+    }
+
+    int placeOfClosing(String id) {
+        return find(id).map(operation -> operation.to).orElse(PastOperation.NONE);
     }
 
     boolean isClosedBy(String id, Kind kind) {
-        return closingOf(id).filter(closing -> closing.kind() == kind).isPresent();
+        return is(id, operation -> operation.isClosedBy(kind));
+    }
+
+    Optional<RunEvent> failureOf(String id) {
+        return find(id).flatMap(PastOperation::failure);
+    }
+
+    long durationOf(String id) {
+        return find(id).map(notes::durationOf).orElse(0L);
+    }
+
+    boolean wasNotedAnew(String id) {
+        return notes.skipped.contains(id);
+    }
+
+    boolean hasUnfinished() {
+        return all().anyMatch(PastOperation::isUnfinished);
     }
 
     Stream<String> cancelledInside(String id) {
-        return cancelled.stream().filter(span -> span.outer.contains(id)).map(span -> span.beginning.operation());
-    }
-
-    Optional<RunEvent> keepOf(String id) {
-        return spanOf(id).flatMap(span -> span.keep);
+        return inside(id).filter(operation -> operation.isClosedBy(Kind.CANCEL)).map(operation -> operation.id);
     }
 
     /** Returns whether an operation may start at once, since it only repeats the past. */
     boolean repeats(RunOperation operation) {
-        return !isClosedBy(operation.id, Kind.CANCEL)
+        return !is(operation.id, PastOperation::isUnfinished)
                 && (isStored(operation)
-                        || outers.contains(operation.id)
-                        || closingOf(operation.id).isPresent());
+                        || closingOf(operation.id).isPresent()
+                        || inside(operation.id).findAny().isPresent());
     }
 
-    boolean isStored(RunOperation operation) {
-        return operation.kind == RunOperation.Kind.STEP && indexOf(operation.stored) != NONE;
-    }
-
-    /** Returns the operation behind which all others are held. */
-    Optional<RunOperation> headOf(OpenOperations open) {
-        return open.all()
-                .filter(operation -> closingOf(operation.id).isPresent())
-                .min(Comparator.comparingInt(operation -> spanOf(operation.id).orElseThrow().to))
-                .or(() -> open.all()
-                        .filter(operation -> !missedBy(operation).isEmpty())
-                        .findFirst());
-    }
-
-    /** Returns what happened while an operation was open, and has not happened again. */
-    List<RunEvent> missedBy(RunOperation operation) {
-        List<RunEvent> missed = new ArrayList<>();
-        spanOf(operation.id).filter(own -> !own.isReleased).ifPresent(own -> {
-            awaited.subMap(startOf(own), own.to).forEach((place, span) -> {
-                if (!span.outer.contains(operation.id)) {
-                    missed.add(place == span.from ? span.beginning : span.closing.orElseThrow());
-                }
-            });
-            own.closing.filter(closing -> closing.kind() == Kind.CANCEL).ifPresent(missed::add);
-        });
-        return missed;
-    }
-
-    /** Returns for how many milliseconds from its beginning the head is held, by the table of rule 4a. */
-    long holdOf(RunOperation head, List<RunEvent> missed, OpenOperations open) {
-        if (isClosedBy(head.id, Kind.CANCEL)) {
-            return ENDLESS;
-        }
-        Span own = spanOf(head.id).orElseThrow();
-        boolean isStep = head.kind == RunOperation.Kind.STEP;
-        boolean isInOrder = haveAllBegunBefore(missed.get(0), open);
-        long timeOpen = own.to == NONE ? ENDLESS : Math.max(1, times[own.to] - times[startOf(own)]); // 0 means no hold
-        long duration = !isStep ? ENDLESS : own.to == NONE && !isStored(head) ? SHORT_HOLD_MILLIS : timeOpen;
-        if (missed.stream()
-                .anyMatch(event ->
-                        event.kind() == Kind.BEGIN && spanOf(event.operation()).orElseThrow().isLate)) {
-            if (isInOrder) {
-                return ENDLESS;
-            }
-            long age = missed.stream().mapToLong(RunEvent::age).max().orElseThrow();
-            if (own.to == NONE && isStored(head) && age < YOUNG_MILLIS) {
-                return age + SHORT_HOLD_MILLIS;
-            }
-            return isStep ? duration : Math.max(timeOpen, SHORT_HOLD_MILLIS);
-        }
-        if (own.from < batchEnd && (!isInOrder || (isStep && own.from >= batchStart))) {
-            return 0;
-        }
-        if (isInOrder && mayEndDeadline(missed.get(0), own)) {
-            return Math.max(duration, missed.get(0).age() + SHORT_HOLD_MILLIS);
-        }
-        return isInOrder ? duration : Math.min(duration, SHORT_HOLD_MILLIS);
-    }
-
-    /** Returns whether a beginning has come next after that of the head, but not at once. A timer around several steps can fire so soon. */
-    private boolean mayEndDeadline(RunEvent event, Span head) {
-        int start = startOf(head);
-        return event.kind() == Kind.BEGIN
-                && spanOf(event.operation()).orElseThrow().from == start + 1
-                && times[start + 1] != times[start];
-    }
-
-    private boolean haveAllBegunBefore(RunEvent event, OpenOperations open) {
-        Span span = spanOf(event.operation()).orElseThrow();
-        int place = event.kind() == Kind.BEGIN ? span.from : span.to;
-        return open.all()
-                .allMatch(operation ->
-                        spanOf(operation.id).filter(own -> startOf(own) < place).isPresent());
-    }
-
-    /** Ends the hold of an operation, and extends the batch by all that overlap with it. Nothing is skipped, so outcomes keep their order. */
-    void release(String id) {
-        Span own = spanOf(id).orElseThrow();
-        own.isReleased = true;
-        batchStart = own.from < batchEnd ? Math.min(batchStart, own.from) : own.from;
-        if (own.to > batchEnd) {
-            batchEnd = own.to;
-            for (Span span : spans.values()) {
-                if (span.from < batchEnd && span.to != NONE) {
-                    batchEnd = Math.max(batchEnd, span.to);
-                }
-            }
-        }
+    /** Returns whether anything that may have acted began after an operation did, and not inside it. */
+    boolean hasActionAfter(PastOperation operation) {
+        Set<String> own = idsInside(operation.id);
+        return all().anyMatch(other -> other.from > operation.from
+                && !voided.contains(other.id)
+                && !own.contains(other.id)
+                && mayHaveActed(other));
     }
 
     /**
      * Returns the id of a wait and those of all later events, if nothing rests on its noted outcome. That is so if only questions and
      * waits for signals have followed, and none was cancelled. Otherwise returns nothing.
      */
-    List<String> idsToReopen(String id) {
-        int place = spanOf(id).orElseThrow().to;
-        List<String> later = spans.values().stream()
-                .filter(span -> span.from > place || (span.to > place && span.to != NONE))
-                .map(span -> span.beginning.operation())
+    List<String> idsToForget(String id) {
+        int place = placeOfClosing(id);
+        List<PastOperation> later = all().filter(other -> !voided.contains(other.id))
+                .filter(other -> other.from > place || (other.to > place && other.closing.isPresent()))
                 .toList();
-        return later.stream().allMatch(this::onlyWaits)
-                ? Stream.concat(Stream.of(id), later.stream()).toList()
+        return later.stream()
+                        .allMatch(other -> listens(other) && (other.closing.isEmpty() || other.isClosedBy(Kind.END)))
+                ? Stream.concat(Stream.of(id), later.stream().map(other -> other.id))
+                        .toList()
                 : List.of();
     }
 
-    private boolean onlyWaits(String id) {
-        String name = RunEvent.nameIn(id);
-        boolean isNoStep =
-                indexOf(name) == NONE || steps.keySet().stream().anyMatch(step -> StepNames.storesQuestion(step, name));
-        return StepNames.isOfQuestionOrSignal(name)
-                && isNoStep
-                && (closingOf(id).isEmpty() || isClosedBy(id, Kind.END));
+    // What has not happened again
+
+    Optional<PastOperation> firstBinding() {
+        return binding.values().stream().findFirst();
     }
 
-    boolean mayFollowTimer(RunEvent event) {
-        return event.kind() == Kind.CANCEL
-                || spanOf(event.operation())
-                        .filter(span -> span.quiet >= TIMER_MILLIS)
-                        .isPresent();
+    Optional<PastOperation> firstLate() {
+        return late.values().stream().findFirst();
     }
 
-    /** Returns a stored step that this run has not used, unless a failure explains another path. */
-    Optional<String> unusedStep() {
-        return spans.keySet().stream().anyMatch(id -> isClosedBy(id, Kind.FAIL))
-                ? Optional.empty()
-                : awaited.values().stream()
-                        .map(span -> span.beginning.operation())
-                        .filter(id -> !taken.contains(id))
-                        .map(RunEvent::nameIn)
-                        .filter(steps::containsKey)
-                        .findFirst();
+    List<String> bindingIds() {
+        return binding.values().stream().map(operation -> operation.id).toList();
+    }
+
+    List<String> lateIds() {
+        return late.values().stream().map(operation -> operation.id).toList();
+    }
+
+    /** Returns whether new operations must wait. */
+    boolean binds() {
+        return !binding.isEmpty() || !late.isEmpty();
+    }
+
+    /** Returns whether an operation waits until the past no longer binds. */
+    boolean gates(RunOperation operation) {
+        return binds()
+                && operation.state == RunOperation.State.NEW
+                && !operation.isIndependent
+                && !hasBegun(operation.id)
+                && !repeats(operation);
+    }
+
+    boolean isBinding(String id) {
+        return is(id, operation -> binding.containsKey(operation.from));
+    }
+
+    boolean keepsErrorsFinal(String id) {
+        return is(id, operation -> binding.containsKey(operation.from) || loose.containsKey(operation.from));
+    }
+
+    boolean awaitsLoose() {
+        return !loose.isEmpty();
+    }
+
+    /**
+     * Returns whether a loose step that has followed an operation has not begun again. The steps of an old worker do not count for an
+     * error after which that worker would have tried again.
+     */
+    boolean hasLooseFollower(PastOperation operation) {
+        int place = operation.closing.isPresent() ? operation.to : operation.from;
+        return loose.ceilingKey(operation.hasFailedAgain ? Math.max(place, notes.bindsFrom) : place) != null;
+    }
+
+    /** Returns whether an old worker has run the job since an operation began. */
+    boolean isOld(String id) {
+        return is(id, operation -> operation.from < notes.bindsFrom);
+    }
+
+    boolean awaitsEvents() {
+        return !awaited.isEmpty();
+    }
+
+    private Stream<PastOperation> unrepeatedIn(Map<Integer, PastOperation> events) {
+        return events.entrySet().stream()
+                .filter(event -> event.getKey() == event.getValue().from && !late.containsKey(event.getKey()))
+                .map(Map.Entry::getValue);
+    }
+
+    /** Returns the ids of the awaited beginnings, apart from the late steps, and from the failures on which loose steps may rest. */
+    List<String> unrepeated() {
+        return unrepeatedIn(awaited)
+                .filter(operation -> !(operation.isGivenUp() && hasLooseFollower(operation)))
+                .map(operation -> operation.id)
+                .toList();
+    }
+
+    /** Returns those of them that had closed before an operation began. */
+    List<String> leftOutBefore(PastOperation operation) {
+        return unrepeatedIn(awaited.headMap(operation.from))
+                .filter(other -> other.to < operation.from)
+                .map(other -> other.id)
+                .toList();
+    }
+
+    /** Returns the first event in the span of an open operation that has not happened again. */
+    Optional<Missed> firstMissedBy(String id) {
+        return find(id).flatMap(own -> firstMissedDuring(own)
+                .or(() -> own.isClosedBy(Kind.CANCEL) ? Optional.of(new Missed(own, own.to)) : Optional.empty()));
+    }
+
+    private Optional<Missed> firstMissedDuring(PastOperation own) {
+        Map<Integer, PastOperation> span = awaited.subMap(own.from, false, own.to, false);
+        if (released.contains(own.id) || span.isEmpty()) {
+            return Optional.empty();
+        }
+        Set<String> inside = idsInside(own.id);
+        return span.entrySet().stream()
+                .filter(event -> !inside.contains(event.getValue().id))
+                .map(event -> new Missed(event.getValue(), event.getKey()))
+                .findFirst();
     }
 
     /** Returns whether all that the handler did before the closing of an operation has happened again. */
     boolean isNext(String id) {
-        return spanOf(id).filter(span -> awaited.headMap(span.to).isEmpty()).isPresent();
+        return is(id, own -> awaited.headMap(own.to).values().stream().allMatch(own::equals));
+    }
+
+    boolean hasReleased() {
+        return !released.isEmpty();
+    }
+
+    // What this run does
+
+    void begin(String id) {
+        used.add(id);
+        find(id).ifPresent(this::stopAwaitingBeginning);
+    }
+
+    /** Stops waiting for an operation and for those inside it. */
+    void close(String id) {
+        find(id).ifPresent(this::giveUp);
+        inside(id).forEach(this::giveUp);
+    }
+
+    /** Closes an operation that has got its value. If it had failed before, its later tries will not come. */
+    void end(String id) {
+        close(id);
+        for (Optional<PastOperation> next = retryOf(id); next.isPresent(); next = retryOf(next.get().id)) {
+            close(next.get().id);
+        }
+    }
+
+    private Optional<PastOperation> retryOf(String id) {
+        return find(id).filter(operation -> operation.isClosedBy(Kind.FAIL)).flatMap(notes::nextTryOf);
+    }
+
+    /** Ends the hold of an operation, which then misses nothing. */
+    void release(String id) {
+        released.add(id);
+    }
+
+    /** Takes a skip. If the work of that operation was left out, the events inside it count again. */
+    void forget(String id) {
+        boolean hadVoidedOthers = inner.containsKey(id) && is(id, PastOperation::isUnfinished);
+        find(id).ifPresent(this::giveUp);
+        notes.operations.remove(id);
+        if (hadVoidedOthers) {
+            Set<String> revived = new HashSet<>(voided);
+            revived.removeAll(voidIds());
+            voided.removeAll(revived);
+            all().filter(operation -> revived.contains(operation.id)).forEach(this::await);
+        }
+    }
+
+    private void giveUp(PastOperation operation) {
+        stopAwaitingBeginning(operation);
+        awaited.remove(operation.to);
+    }
+
+    private void stopAwaitingBeginning(PastOperation operation) {
+        awaited.remove(operation.from);
+        binding.remove(operation.from);
+        loose.remove(operation.from);
+        late.remove(operation.from);
     }
 }

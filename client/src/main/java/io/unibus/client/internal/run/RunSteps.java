@@ -21,16 +21,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The steps, spawns and waits of one run of a handler. It finds or stores their values when the {@link RunOrder} lets it. Thread-safe. */
+/** The steps, spawns and waits of one run of a handler. It takes them through the {@link RunOrder}. Thread-safe. */
 public final class RunSteps {
-    /** The errors that no handler may catch, since a replay may not repeat them. Both the fallback and the work would then run. */
-    private static final Set<String> FATAL = Set.of("child-changed", "question-changed", "invalid-question");
+    /** A job whose run a child process can take over. */
+    public interface Provider {
+        RunSteps steps();
+    }
 
     private static final Duration PROCESS_IDLE_TIME = Duration.ofMillis(250);
 
@@ -40,43 +40,33 @@ public final class RunSteps {
     private final StepBranches branches;
     private final StepFailures failures;
     private final StepStore store;
-    private final boolean interruptsCancel;
-
-    /** Leaves the work of a step that has passed its own time-out. */
-    private static final class TimeOutException extends Exception {
-        private static final long serialVersionUID = 1L;
-    }
-
-    /** The value of a step, or its kept failure. */
-    private interface StepOutcome {
-        CallPart get();
-    }
+    private final RunWaits waits;
+    private final StepWork steps;
 
     /** False while a test calls the steps of a fake directly, so that there is no run to fail. */
     private volatile boolean hasHandler;
 
+    private volatile Optional<RunAdvice> advice = Optional.empty();
+
     /** Creates a run on the handler's thread. */
     public RunSteps(IncomingJob job, RunHost host) {
-        this(job, host, /* interruptsCancel= */ true);
-    }
-
-    private RunSteps(IncomingJob job, RunHost host, boolean interruptsCancel) {
-        this.interruptsCancel = interruptsCancel;
         this.job = job;
         this.host = host;
         this.failures = new StepFailures(job);
         this.store = new StepStore(job, this::fail);
         this.order = new RunOrder(job, host);
         this.branches = new StepBranches(order, host.threads());
+        this.waits = new RunWaits(host, order, branches);
+        this.steps = new StepWork(job, host, order, branches, failures, store, waits);
     }
 
-    /** Returns a run for a child process. It keeps its slot while it waits, since an idle process is expensive. Interrupts cancel nothing. */
+    /** Returns the run of a job for a child process. It keeps its slot while it waits, since an idle process is expensive. Interrupts cancel nothing. */
     public static RunSteps forProcess(IncomingJob job) {
-        RunHost host = ((RunHost.Provider) job).host();
-        host.keepSlot(PROCESS_IDLE_TIME);
-        RunSteps steps = new RunSteps(job, host, /* interruptsCancel= */ false);
-        steps.hasHandler = true;
-        return steps;
+        RunSteps run = ((Provider) job).steps();
+        run.host.keepSlot(PROCESS_IDLE_TIME);
+        run.waits.failOnInterrupts();
+        run.order.ignoreLateness();
+        return run;
     }
 
     /** Runs a handler, and then calls {@link #finish}. An error that fails the run is thrown even if the handler has caught it. */
@@ -84,30 +74,43 @@ public final class RunSteps {
         hasHandler = true;
         try {
             handleAndFinish(handler);
-        } catch (Error e) {
             order.requireSound();
+        } catch (Error e) {
+            prepareRetry(e);
             throw e;
         } catch (Exception e) {
-            order.requireSound();
-            if (!job.isCancelled() && order.skipCausesOf(e)) {
-                order.save(List.of());
-            }
-            throw failures.verdictOn(e);
+            Exception verdict = failures.verdictOn(e);
+            prepareRetry(verdict);
+            throw verdict;
         }
-        order.requireSound();
     }
 
     private void handleAndFinish(JobHandler handler) throws Exception {
         try {
             handler.handle(job);
-            if (job.attempt() == 1) {
-                order.warnOfUnusedStep();
-            }
+            order.checkEnd(Optional.empty());
         } catch (RefusalLimit.EndedRunError e) {
             throw e.refusal();
+        } catch (Exception | Error e) {
+            order.checkEnd(Optional.of(e));
+            throw e;
         } finally {
             finish();
         }
+    }
+
+    /** Prepares the next attempt. The advice on a permanent error is only logged, since a parent or a caller may compare its text. */
+    private void prepareRetry(Throwable thrown) {
+        Optional<RunAdvice> given = order.prepareRetry(thrown);
+        order.requireSound();
+        boolean isPermanent = StepFailures.isPermanent(thrown);
+        given.filter(any -> isPermanent || any.isFinal()).ifPresent(any -> StepLog.advice(job, any.text()));
+        advice = given.filter(any -> !isPermanent);
+    }
+
+    /** Returns what the stored error must add to the failure of the handler. */
+    public Optional<RunAdvice> advice() {
+        return advice;
     }
 
     /** Implements {@link IncomingJob#step(String, Callable)} and its variants. */
@@ -119,12 +122,12 @@ public final class RunSteps {
             T value = work.call();
             return () -> form.write(value);
         };
-        CallPart stored = runStep(
+        CallPart stored = steps.run(
                 name,
-                option.isPresent(),
+                option.orElse(RunOperation.PLAIN),
                 timeout.isEmpty()
                         ? working
-                        : () -> branches.within(timeout.get(), working).orElseThrow(TimeOutException::new));
+                        : () -> branches.within(timeout.get(), working).orElseThrow(StepWork.TimeOutException::new));
         return store.read(name, form, stored);
     }
 
@@ -151,19 +154,15 @@ public final class RunSteps {
 
     /** Runs a step whose value is bytes. */
     public CallPart step(String name, MessageType type, Callable<byte[]> work) throws Exception {
-        return runStep(name, /* keepsFailure= */ false, asBytes(type, work));
+        return step(name, RunOperation.PLAIN, type, work);
     }
 
     /** Runs a step whose value is bytes, with an option. */
     public CallPart step(String name, StepOption option, MessageType type, Callable<byte[]> work) throws Exception {
-        return runStep(name, option == StepOption.KEEP_FAILURE, asBytes(type, work));
-    }
-
-    private static Callable<Supplier<CallPart>> asBytes(MessageType type, Callable<byte[]> work) {
-        return () -> {
+        return steps.run(name, option, () -> {
             byte[] value = work.call();
             return () -> new CallPart(type, value);
-        };
+        });
     }
 
     /** Implements {@link IncomingJob#first}. */
@@ -179,130 +178,9 @@ public final class RunSteps {
         return failures.stepOf(thrown);
     }
 
-    private CallPart runStep(String name, boolean keepsFailure, Callable<Supplier<CallPart>> work) throws Exception {
-        RunOperation operation = order.begin(name, Kind.STEP, branches.enclosingSteps());
-        operation.keepsFailure = keepsFailure;
-        order.awaitTurn(operation);
-        StepOutcome outcome;
-        try {
-            outcome = outcomeOf(operation, work);
-        } catch (Exception | Error e) {
-            failures.noteThrower(e, operation.stored);
-            awaitTurnToThrow(operation, e);
-            throw e;
-        }
-        order.done(operation, 0, Optional.empty());
-        order.awaitTurn(operation);
-        return outcome.get();
-    }
-
-    private void awaitTurnToThrow(RunOperation operation, Throwable thrown) {
-        if (interruptsCancel && operation.refusal.isEmpty() && StepFailures.isInterrupt(thrown)) {
-            order.cancel(
-                    operation, new CallException(CallException.CANCELLED, "'" + operation.name + "' was interrupted"));
-        } else {
-            order.done(operation, 0, Optional.of(thrown));
-            order.awaitTurn(operation);
-        }
-    }
-
-    private StepOutcome outcomeOf(RunOperation operation, Callable<Supplier<CallPart>> work) throws Exception {
-        Optional<RunOperation> repeated = repeatedBeside(operation);
-        Optional<JobFailureException> retry = order.keptRetryOf(operation);
-        if (retry.isPresent()) {
-            throw retry.get();
-        }
-        Optional<CallPart> value = replay(operation, operation.stored, repeated);
-        if (value.isPresent()) {
-            return value::get;
-        }
-        Optional<CallPart> failure = replay(operation, StepNames.ofFailure(operation.stored), repeated);
-        return failure.isPresent() ? thrown(operation, failures.errorOf(failure.get())) : perform(operation, work);
-    }
-
-    /**
-     * Returns a step of the handler's thread that is not the first of its name. A step of another thread may be inside it, and may
-     * have been inside the earlier ones, which a replay has skipped without counting it.
-     */
-    private Optional<RunOperation> repeatedBeside(RunOperation operation) {
-        List<RunOperation> beside = operation.outer.isEmpty() ? branches.stepsOfHandler() : List.of();
-        if (!beside.isEmpty()) {
-            StepLog.otherThread(job.service(), operation.name, beside.get(0).name);
-        }
-        return beside.stream()
-                .filter(step -> order.query(open -> open.countOf(step.name) > 0))
-                .findFirst();
-    }
-
-    /** Returns what is stored under a name, and then counts the operations inside that step. */
-    private Optional<CallPart> replay(RunOperation operation, String stored, Optional<RunOperation> repeated) {
-        Optional<CallPart> found = store.find(stored);
-        if (found.isPresent() && repeated.isPresent()) {
-            throw JobFailureException.permanent(
-                    "step-overlap",
-                    "the step '" + operation.name + "' runs on another thread during the repeated step '"
-                            + repeated.get().name
-                            + "', so its stored value may be that of an earlier use: give each use of both its own name");
-        }
-        if (found.isPresent()) {
-            store.find(StepNames.ofInnerCounts(stored)).ifPresent(note -> order.skipInner(operation, note.text()));
-        }
-        return found;
-    }
-
-    private StepOutcome perform(RunOperation operation, Callable<Supplier<CallPart>> work) throws Exception {
-        Supplier<CallPart> value;
-        try {
-            value = branches.inside(operation, work);
-        } catch (TimeOutException e) {
-            return keep(
-                    operation,
-                    JobFailureException.permanent(
-                            "step-timeout", "the step '" + operation.name + "' has not ended within its time-out"));
-        } catch (Exception e) {
-            if (!operation.keepsFailure || !failures.mayKeep(e) || operation.refusal.isPresent()) {
-                throw e;
-            }
-            return keep(operation, e);
-        }
-        return store(operation, value);
-    }
-
-    /** Returns a kept failure, which is thrown as the class that the step documents for it. */
-    private static StepOutcome thrown(RunOperation operation, CallException kept) {
-        return () -> {
-            throw !operation.keepsFailure && kept.code().equals(JsonValues.INVALID_VALUE)
-                    ? JobFailureException.permanent(JsonValues.INVALID_VALUE, String.valueOf(kept.getMessage()))
-                    : kept;
-        };
-    }
-
-    private StepOutcome store(RunOperation operation, Supplier<CallPart> value) {
-        if (operation.refusal.isPresent()) { // its work may have caught the error of an operation inside it
-            throw operation.refusal.get();
-        }
-        int receipt = order.send();
-        CallPart stored = store.store(operation, value, innerCounts(operation));
-        order.stored(receipt);
-        return () -> stored;
-    }
-
-    private StepOutcome keep(RunOperation operation, Exception thrown) {
-        order.requireSound();
-        CallPart failure = StepFailures.kept(thrown);
-        int receipt = order.send();
-        store.keep(operation, failure, innerCounts(operation));
-        order.stored(receipt);
-        return thrown(operation, failures.errorOf(failure));
-    }
-
-    private String innerCounts(RunOperation step) {
-        return order.query(open -> open.innerCounts(step));
-    }
-
     /** Runs code as a part of a running step. If no such step runs, it just runs the code. */
     public <T> T inside(String name, Callable<T> code) throws Exception {
-        Optional<RunOperation> step = order.query(open -> open.named(name));
+        Optional<RunOperation> step = order.query(run -> run.open().named(name));
         return step.isPresent() ? branches.inside(step.get(), code) : code.call();
     }
 
@@ -320,40 +198,46 @@ public final class RunSteps {
 
     /** Implements {@link IncomingJob#sleep}. */
     public void sleep(String name, Duration duration) {
-        await(name, Kind.WAIT, stored -> host.sleep(stored, duration));
+        waits.await(name, Kind.WAIT, stored -> host.sleep(stored, duration));
     }
 
     /** Implements {@link IncomingJob#spawn}. */
     public ChildJob spawn(String name, JobRequest request) {
-        return await(name, Kind.SPAWN, stored -> host.spawn(stored, Map.of(stored, request)))
+        return waits.await(name, Kind.SPAWN, stored -> host.spawn(stored, Map.of(stored, request)))
                 .get(0);
     }
 
     /** Implements {@link IncomingJob#spawnAll(String, List)}. */
     public List<ChildJob> spawnAll(String name, List<JobRequest> requests) {
-        return await(name, Kind.SPAWN, stored -> host.spawn(stored, StepNames.numbered(stored, requests)));
+        return waits.await(name, Kind.SPAWN, stored -> host.spawn(stored, StepNames.numbered(stored, requests)));
     }
 
     /** Implements {@link IncomingJob#spawnAll(String, Map)}. */
     public List<ChildJob> spawnAll(String name, Map<String, JobRequest> requests) {
-        return await(name, Kind.SPAWN, stored -> host.spawn(stored, StepNames.keyed(stored, requests)));
+        return waits.await(name, Kind.SPAWN, stored -> host.spawn(stored, StepNames.keyed(stored, requests)));
     }
 
-    /** Implements {@link IncomingJob#joinOutcomes}, for the children with these names. */
+    /**
+     * Implements {@link IncomingJob#joinOutcomes}, for the children with these names. A join is named after its first child, and keeps
+     * that name if a replay has them in another order.
+     */
     public List<ChildOutcome> join(List<String> children, Optional<Duration> timeout) {
-        return children.isEmpty()
-                ? List.of()
-                : await("join " + children.get(0), Kind.WAIT, stored -> host.join(stored, children, timeout));
+        if (children.isEmpty()) {
+            return List.of();
+        }
+        String name =
+                order.notedAmong(children.stream().map(child -> "join " + child).toList());
+        return waits.await(name, Kind.WAIT, stored -> host.join(stored, children, timeout));
     }
 
     /** Implements {@link IncomingJob#waitForSignal(SignalWait)}. */
     public Optional<JobSignal> waitForSignal(SignalWait wait) {
-        return await(StepNames.ofSignal(wait.name()), Kind.WAIT, stored -> host.signal(stored, wait));
+        return waits.await(StepNames.ofSignal(wait.name()), Kind.WAIT, stored -> host.signal(stored, wait));
     }
 
     /** Implements {@link IncomingJob#ask}. */
     public Optional<JobAnswer> ask(JobQuestion question) {
-        return await(
+        return waits.await(
                 StepNames.ofQuestion(question.name()),
                 Kind.QUESTION,
                 stored -> host.ask(stored, question, !order.mixesWaits()));
@@ -365,30 +249,8 @@ public final class RunSteps {
                 "question-withdrawn", "the handler has withdrawn the question '" + name + "'");
         Optional<RunOperation> question =
                 order.questionNamed(StepNames.ofQuestion(name)).filter(operation -> order.cancel(operation, error));
-        question.ifPresent(operation -> order.save(List.of(operation.stored)));
+        question.ifPresent(order::withdraw);
         return question.isPresent();
-    }
-
-    /** Runs a wait or a spawn. The poll gets the name to store. */
-    private <T> T await(String name, Kind kind, Function<String, Optional<RunHost.Ended<T>>> poll) {
-        RunOperation operation = order.begin(name, kind, branches.enclosingSteps());
-        Optional<RunHost.Ended<T>> ended = Optional.empty();
-        order.awaitTurn(operation);
-        while (ended.isEmpty()) {
-            try {
-                order.send();
-                ended = poll.apply(operation.stored);
-            } catch (RuntimeException e) {
-                RuntimeException thrown =
-                        e instanceof JobFailureException chosen && FATAL.contains(chosen.code()) ? order.fail(e) : e;
-                awaitTurnToThrow(operation, thrown);
-                throw thrown;
-            }
-            ended.ifPresentOrElse(
-                    outcome -> order.done(operation, outcome.time(), Optional.empty()), () -> order.pending(operation));
-            order.awaitTurn(operation);
-        }
-        return ended.get().value();
     }
 
     /** Refuses further steps, and waits up to 60 s for those that have begun. An interrupt ends the wait. A cancelled job does not wait. */

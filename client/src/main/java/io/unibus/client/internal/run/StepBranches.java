@@ -47,6 +47,7 @@ final class StepBranches {
     /** Returns or throws as the first branch of the caller's step does, and interrupts the others. */
     <T> T first(List<? extends Callable<T>> branches) throws Exception {
         RunOperation step = enclosingSteps().get(0);
+        step.hasThreads = true;
         List<FutureTask<T>> tasks = branches.stream()
                 .map(branch -> new FutureTask<>(() -> inside(step, branch)))
                 .toList();
@@ -64,6 +65,7 @@ final class StepBranches {
     /** Runs the work of the caller's step, and returns empty if it has interrupted that after a time. */
     <T> Optional<T> within(Duration limit, Callable<T> work) throws Exception {
         RunOperation step = enclosingSteps().get(0);
+        step.hasThreads = true;
         step.hasTimeOut = true;
         FutureTask<T> task = new FutureTask<>(() -> inside(step, work));
         CompletableFuture<FutureTask<T>> ended = new CompletableFuture<>();

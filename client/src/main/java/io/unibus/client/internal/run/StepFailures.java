@@ -5,12 +5,12 @@ import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.call.HandlerErrors;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobSleepException;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -38,34 +38,28 @@ final class StepFailures {
 
     /** Returns whether an error is an outcome of the work, and no end of the attempt. */
     boolean mayKeep(Exception thrown) {
-        return !job.isCancelled() && !(thrown instanceof InterruptedException) && !asksForRetry(unwrapped(thrown));
+        return !job.isCancelled()
+                && !(thrown instanceof InterruptedException)
+                && delayIn(thrown).isEmpty();
     }
 
-    private static boolean asksForRetry(Throwable thrown) {
-        return thrown instanceof JobFailureException chosen && chosen.delay().isPresent();
+    /** Returns whether another try of a step could get past the error of its work. */
+    boolean mayRetry(Exception thrown) {
+        Throwable cause = unwrapped(thrown);
+        boolean wouldRecur = isPermanent(cause)
+                || cause instanceof MalformedException
+                || (cause instanceof CallException kept && given.contains(kept));
+        return !wouldRecur && !job.isCancelled() && !isInterrupt(thrown) && !(cause instanceof JobSleepException);
     }
 
-    /** Returns the error with a delay that an error is or wraps. */
-    static Optional<JobFailureException> retryIn(Throwable thrown) {
-        return Optional.of(unwrapped(thrown)).filter(StepFailures::asksForRetry).map(JobFailureException.class::cast);
+    /** Returns the delay for which an error asks, or the one that it wraps. */
+    static Optional<Duration> delayIn(Throwable thrown) {
+        return unwrapped(thrown) instanceof JobFailureException chosen ? chosen.delay() : Optional.empty();
     }
 
-    static String textOfRetry(JobFailureException error) {
-        return error.delay().orElseThrow().toMillis() + "\n" + new String(bytesOf(error), StandardCharsets.UTF_8);
-    }
-
-    static JobFailureException retryOf(String text) {
-        String[] lines = text.split("\n", 3);
-        return JobFailureException.retryAfter(Duration.ofMillis(Long.parseLong(lines[0])), lines[1], lines[2]);
-    }
-
-    /** Returns an error and its causes. */
-    static List<Throwable> causesOf(Throwable thrown) {
-        List<Throwable> causes = new ArrayList<>();
-        for (Throwable next = thrown; next != null && !causes.contains(next); next = next.getCause()) {
-            causes.add(next);
-        }
-        return causes;
+    static boolean isPermanent(Throwable thrown) {
+        return unwrapped(thrown) instanceof JobFailureException chosen
+                && chosen.delay().isEmpty();
     }
 
     void noteThrower(Throwable thrown, String step) {
@@ -80,7 +74,7 @@ final class StepFailures {
     /** Returns the step whose work has thrown an error or one of its causes. */
     @SuppressWarnings("ReferenceEquality") // an error of a program may have any equals
     Optional<String> stepOf(Throwable thrown) {
-        return causesOf(thrown).stream()
+        return HandlerErrors.causesOf(thrown).stream()
                 .flatMap(cause -> throwers.stream().filter(thrower -> thrower.error() == cause))
                 .map(Thrower::step)
                 .findFirst();
@@ -89,7 +83,7 @@ final class StepFailures {
     /** Returns whether an interrupt of this thread has caused an error. */
     static boolean isInterrupt(Throwable thrown) {
         return Thread.currentThread().isInterrupted()
-                || causesOf(thrown).stream().anyMatch(InterruptedException.class::isInstance);
+                || HandlerErrors.causesOf(thrown).stream().anyMatch(InterruptedException.class::isInstance);
     }
 
     private static Throwable unwrapped(Throwable thrown) {

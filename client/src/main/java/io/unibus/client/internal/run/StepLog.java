@@ -32,16 +32,6 @@ final class StepLog {
                 during);
     }
 
-    static void waitAfterFailure(String service, String name) {
-        warnOnce(
-                service,
-                "the handler of {0} waits after its step \"{1}\" has failed, so a replay runs that step again: to get the same"
-                        + " error instead, give it StepOption.KEEP_FAILURE and catch CallException, which then replaces the class of"
-                        + " your own exception. A script passes --keep-failure",
-                service,
-                name);
-    }
-
     static void late(IncomingJob job, String name) {
         log.log(
                 Level.ERROR,
@@ -50,12 +40,12 @@ final class StepLog {
                 name);
     }
 
-    static void changed(IncomingJob job, String name) {
-        log.log(
-                Level.WARNING,
-                "job {0} does not use \"{1}\" as its earlier run did, so a race may get another winner: keep the branches of open jobs as they are",
-                JobLabel.of(job),
-                name);
+    static void paced(IncomingJob job, String reason) {
+        log.log(Level.WARNING, "job {0} is replayed once more, at its first pace, since {1}", JobLabel.of(job), reason);
+    }
+
+    static void advice(IncomingJob job, String advice) {
+        log.log(Level.WARNING, "job {0} has failed. {1}", JobLabel.of(job), advice);
     }
 
     static void endlessLoop(IncomingJob job) {
@@ -74,14 +64,6 @@ final class StepLog {
                 JobLabel.of(job),
                 name,
                 head);
-    }
-
-    static void unused(String service, String name) {
-        warnOnce(
-                service,
-                "a replay of {0} has ended without its stored step \"{1}\": unless the code has changed, a timer or an unstored value has chosen another path",
-                service,
-                name);
     }
 
     static void lost(IncomingJob job, String name, Exception error) {

@@ -68,6 +68,11 @@ public final class StepNames {
         return derived(stored, "failed");
     }
 
+    /** Returns the name of the pause between two tries of a step. Only events have it. */
+    static String ofPause(String stored) {
+        return derived(stored, "pause");
+    }
+
     /** Returns the name of the note that counts the names used inside a step. */
     static String ofInnerCounts(String stored) {
         return derived(stored, "0");

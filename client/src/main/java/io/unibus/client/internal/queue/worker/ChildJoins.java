@@ -7,6 +7,7 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.run.RunHost;
+import io.unibus.client.internal.run.StepNames;
 import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
@@ -46,8 +47,7 @@ final class ChildJoins {
         decisions.joined.add(names);
         // A final time-out must hold in any order of the children, as of those that a hash map has named.
         List<String> sorted = names.stream().sorted().toList();
-        BinaryOutput out =
-                new BinaryOutput().text(names.isEmpty() ? name : name.replace(WaitSteps.JOIN + names.get(0), ""));
+        BinaryOutput out = new BinaryOutput().text(useIn(name, names));
         BinaryId ofChildren = BinaryId.digestOf(out.list(sorted, out::text).toBytes());
         BinaryId join = firstNames.computeIfAbsent(ofChildren, first -> name).equals(name)
                 ? ofChildren
@@ -66,6 +66,18 @@ final class ChildJoins {
                 late.isEmpty()
                         ? results.lastEnd()
                         : steps.deadlineOf(stepOf(name, children)).orElse(0L));
+    }
+
+    /** Returns the name of a join without the child after which it is named. In a replay, that need not be the first one. */
+    private static String useIn(String name, List<String> children) {
+        String base = StepNames.withoutUse(name);
+        return children.stream()
+                .map(child -> WaitSteps.JOIN + child)
+                .filter(base::equals)
+                .findFirst()
+                .or(() -> children.stream().findFirst().map(child -> WaitSteps.JOIN + child))
+                .map(own -> name.replace(own, ""))
+                .orElse(name);
     }
 
     private static BitSet reordered(BitSet bits, List<String> from, List<String> to) {

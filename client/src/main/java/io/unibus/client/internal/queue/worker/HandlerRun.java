@@ -6,6 +6,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.internal.call.HandlerErrors;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.run.JobLabel;
+import io.unibus.client.internal.run.RunAdvice;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
@@ -33,12 +34,20 @@ final class HandlerRun {
     record Threw(String code, String text, Throwable thrown) implements Outcome {
         /** Adds the step that has thrown. A text that the handler has chosen stays as it is, since a caller may compare it. */
         Threw inStep(String step) {
-            if (isChosen(thrown)) {
-                return this;
-            }
-            String line = "\nThe step '" + step + "' has thrown this error.";
-            int length = Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH - line.length());
-            return new Threw(code, text.substring(0, length) + line, thrown);
+            return isChosen(thrown)
+                    ? this
+                    : new Threw(code, withLine("The step '" + step + "' has thrown this error."), thrown);
+        }
+
+        /** Adds a sentence. A final error becomes a permanent one. */
+        Threw withAdvice(RunAdvice advice) {
+            String advised = withLine(advice.text());
+            return new Threw(code, advised, advice.isFinal() ? JobFailureException.permanent(code, advised) : thrown);
+        }
+
+        private String withLine(String line) {
+            int length = Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH - line.length() - 1);
+            return text.substring(0, length) + "\n" + line;
         }
     }
 

@@ -42,7 +42,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** An attempt as its handler sees it. Thread-safe. */
-final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, LargeSteps, StepRecords {
+final class QueuedJob
+        implements IncomingJob, RunHost.Provider, RunSteps.Provider, SettlingJob, LargeSteps, StepRecords {
     private final QueueLog log;
     private final WorkerStores stores;
     private final QueueAttempt attempt;
@@ -120,9 +121,13 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
                         log.host().reports()::jobFailed)
                 .filter(outcome -> !(outcome instanceof HandlerRun.Threw threw
                         && stores.unread().passOn(attempt, threw.thrown())))
-                .map(outcome -> outcome instanceof HandlerRun.Threw threw
-                        ? job.steps.stepOf(threw.thrown()).map(threw::inStep).orElse(threw)
-                        : outcome);
+                .map(outcome -> outcome instanceof HandlerRun.Threw threw ? job.explained(threw) : outcome);
+    }
+
+    private HandlerRun.Threw explained(HandlerRun.Threw threw) {
+        HandlerRun.Threw located =
+                steps.stepOf(threw.thrown()).map(threw::inStep).orElse(threw);
+        return steps.advice().map(located::withAdvice).orElse(located);
     }
 
     private void runWith(JobHandler handler) throws Exception {
@@ -152,6 +157,11 @@ final class QueuedJob implements IncomingJob, RunHost.Provider, SettlingJob, Lar
     @Override
     public RunHost host() {
         return host;
+    }
+
+    @Override
+    public RunSteps steps() {
+        return steps;
     }
 
     @Override

@@ -1,0 +1,201 @@
+package io.unibus.client.internal.run;
+
+import io.unibus.client.internal.run.RunDivergence.Sequel;
+import io.unibus.client.internal.run.RunEvent.Kind;
+import io.unibus.client.internal.run.RunEvent.Role;
+import java.util.List;
+import java.util.Optional;
+
+/** Notices when a replay leaves the path of its past, before any new work starts. Guarded by its {@link RunOrder}. */
+final class RunNet {
+    /** The time that an event gets beyond its age in the earlier run. */
+    static final long MARGIN_MILLIS = 5_000;
+
+    private static final String PATH_CURE =
+            "choose the path inside a step, mark an added step as independent, or keep a removed step as an empty one";
+
+    private final RunPast past;
+    private final OpenOperations open;
+    private final RunEvents events;
+    private final RunPace pace;
+    private Optional<RunDivergence> divergence = Optional.empty();
+
+    /** True if a hold has ended although a timer might still have brought its event. */
+    private boolean hasHurried;
+
+    /** True if no binding step has begun again since an independent one began. */
+    private boolean followsIndependent;
+
+    /** True if a step at which the job was stuck has begun as an independent one in this run. */
+    private boolean hasAccepted;
+
+    RunNet(RunPast past, OpenOperations open, RunEvents events, RunPace pace) {
+        this.past = past;
+        this.open = open;
+        this.events = events;
+        this.pace = pace;
+    }
+
+    Optional<RunDivergence> divergence() {
+        return divergence;
+    }
+
+    void noteHurry() {
+        hasHurried = true;
+    }
+
+    /**
+     * Takes an operation before its beginning is noted.
+     *
+     * @param held the head, if the run holds that
+     */
+    void checkBeginning(RunOperation operation, Optional<RunOperation> held) {
+        if (operation.isIndependent) {
+            followsIndependent = true;
+            hasAccepted |= past.stuckAt().contains(operation.id);
+        } else if (past.isBinding(operation.id)) {
+            followsIndependent = false;
+        }
+        if (!past.hasBegun(operation.id)) {
+            checkUnprompted("begun '" + operation.stored + "'", held);
+        }
+    }
+
+    /** Takes an interrupt. That of a loose operation may be no timer's, as with {@code invokeAny}, so it never makes the job stuck. */
+    void checkCancel(RunOperation operation, Optional<RunOperation> held) {
+        if (operation.isLoose && past.isPaced()) {
+            return;
+        }
+        if (past.isClosedBy(operation.id, Kind.END)
+                || past.failureOf(operation.id).isPresent()) {
+            diverge("cancelled '" + operation.stored
+                    + "', whose outcome an earlier run got: use the timeout of the step or wait itself");
+        } else if (past.gates(operation) && !pace.isReacting()) { // its time has passed while it could not start
+            divergeAt(operation);
+        } else if (past.closingOf(operation.id).isEmpty()) {
+            checkUnprompted("cancelled '" + operation.stored + "'", held);
+        }
+    }
+
+    /** Takes what the past lacks. It may stem from a timer that only a hold has let fire, unless that hold waits for a timer. */
+    void checkUnprompted(String deed, Optional<RunOperation> held) {
+        if (held.filter(head -> !past.isClosedBy(head.id, Kind.CANCEL)).isPresent()
+                && !pace.isReacting()
+                && !past.isPaced()) {
+            diverge(deed + " during a hold");
+        }
+    }
+
+    void checkReturn() {
+        if (past.firstBinding().isPresent() || (past.binds() && !past.isPaced())) {
+            Optional<RunOperation> gated = open.all()
+                    .filter(operation -> !operation.kind.isWait() && past.gates(operation))
+                    .findFirst();
+            if (gated.isPresent()) {
+                divergeAt(gated.get());
+            } else if (!isExact()) {
+                divergeFromBinding("ended", "");
+            }
+        }
+    }
+
+    /** Takes a replayed error that ends the handler. An earlier run has caught it, if steps that followed it still bind. */
+    void checkRethrow(RunOperation step) {
+        if (past.firstBinding().isPresent()) {
+            divergeFromBinding("failed with the error of '" + step.stored + "'", "");
+        }
+    }
+
+    /** Gives up the steps that an exact replay has left out before its only open operation. */
+    void passOver() {
+        if (isExact() && !pace.canGoOn()) {
+            open.lone()
+                    .filter(this::standsInItsPlace)
+                    .flatMap(lone -> past.find(lone.id))
+                    .ifPresent(noted -> leaveOut(past.leftOutBefore(noted)));
+        }
+    }
+
+    /** Returns false if an operation may have been noted after steps that follow it in the handler. */
+    private boolean standsInItsPlace(RunOperation operation) {
+        return !operation.isLoose
+                && !operation.isIndependent
+                && !past.wasNotedAnew(operation.id)
+                && (operation.kind.isWait() || past.is(operation.id, noted -> noted.role != Role.FREE));
+    }
+
+    private void leaveOut(List<String> ids) {
+        for (String id : ids) {
+            if (past.isPaced() && past.keepsErrorsFinal(id)) { // or each later replay would have to be paced too
+                events.free(id);
+            }
+            past.close(id);
+        }
+    }
+
+    /** Takes a run in which nothing but a gated operation could go on, and returns whether that still waits for the past. */
+    boolean awaitsBinding(RunOperation gated) {
+        if (!pace.isQuietFor(patience())) {
+            return true;
+        }
+        if (past.firstBinding().isEmpty() && past.isPaced()) {
+            leaveOut(past.lateIds());
+        } else if (followsIndependent && isExact() && isAccepted()) {
+            leaveOut(past.bindingIds());
+        } else {
+            divergeAt(gated);
+        }
+        return false;
+    }
+
+    /** Returns the quiet after which the first binding step will not come. A handler that waits for its turn cannot bring it. */
+    private long patience() {
+        Optional<PastOperation> missing = past.firstBinding();
+        if (missing.isPresent() && pace.canGoOn()) {
+            return missing.get().beginning.age() + MARGIN_MILLIS;
+        }
+        return missing.isEmpty() || pace.usesThreads() ? MARGIN_MILLIS : RunPace.REACTION_MILLIS;
+    }
+
+    /** Returns whether a deployment has marked a step as independent at which the job was stuck. */
+    private boolean isAccepted() {
+        return hasAccepted || past.stuckAt().stream().anyMatch(id -> past.is(id, step -> step.role == Role.FREE));
+    }
+
+    /** Returns whether a binding step is missing, and the speed of this replay cannot explain that. */
+    private boolean isExact() {
+        return past.firstBinding()
+                .filter(missing ->
+                        (past.isPaced() && !hasHurried) || (!past.hasReleased() && missing.beginning.isPrompt()))
+                .isPresent();
+    }
+
+    private void divergeAt(RunOperation gated) {
+        divergeFromBinding("begun '" + gated.stored + "'", gated.kind == RunOperation.Kind.STEP ? gated.id : "");
+    }
+
+    private void divergeFromBinding(String deed, String gated) {
+        String missing = past.firstBinding().or(past::firstLate).orElseThrow().name();
+        end(
+                "a replay has " + deed + " without '" + missing + "', which an earlier run began: " + PATH_CURE,
+                past.isPaced() || isExact() ? Sequel.STICK : Sequel.PACE,
+                gated);
+    }
+
+    /** Ends a replay for a deed that its speed may explain. */
+    void diverge(String deed) {
+        end("a replay has " + deed, past.isPaced() ? Sequel.STICK : Sequel.PACE, "");
+    }
+
+    /** Ends a replay that cannot repeat a stored error. */
+    void stick(String reason) {
+        end(reason, Sequel.STICK_UNPACED, "");
+    }
+
+    private void end(String reason, Sequel sequel, String gated) {
+        if (divergence.isEmpty()) {
+            divergence = Optional.of(new RunDivergence(reason, sequel, gated));
+            events.discard();
+        }
+    }
+}
