@@ -236,6 +236,46 @@ final class ReplayPromisesTest {
     }
 
     @Test
+    void threadsThatLeaveOutWhatTheyHaveSentGoOn() {
+        JobHandle job = start(run -> {
+            for (String mail : List.of("a", "b", "c")) {
+                pause(MOMENT);
+                if (!effects.contains(mail)) {
+                    FutureTask<String> sending = fork(() -> act(run, mail));
+                    var unused = fork(() -> world.bob.process().await(() -> false, LONG));
+                    get(sending, LONG);
+                }
+                if (mail.equals("b") && run.attempt() == 1) {
+                    throw new CallException("down", "503");
+                }
+            }
+        });
+
+        assertThat(job.await(MINUTE).attempt()).isEqualTo(2);
+        assertThat(effects).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void stepThatAThreadHandsOnHoldsOnlyOneReplay() {
+        List<Duration> durations = new ArrayList<>();
+        JobHandle job = start(run -> {
+            long start = world.time.nanos();
+            Callable<String> handingOn = () -> {
+                pause(Duration.ofSeconds(1));
+                return get(fork(() -> act(run, "inner")), LONG);
+            };
+            get(fork(() -> run.step("outer", handingOn)), LONG);
+            durations.add(Duration.ofNanos(world.time.nanos() - start));
+            run.sleep("nap", PARKED);
+            run.sleep("nap", PARKED);
+        });
+
+        job.await(LONG);
+        assertThat(durations).last().matches(time -> time.toMillis() < 500);
+        assertThat(effects).containsExactly("inner");
+    }
+
+    @Test
     void timerThatOnlyAHoldLetsFireCausesAPacedReplay() {
         JobHandle job = start(run -> {
             FutureTask<String> payment = fork(() -> {

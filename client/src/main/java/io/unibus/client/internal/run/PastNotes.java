@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Reads the events of a job's earlier runs, and holds those that still count. Guarded by its {@link RunOrder}. */
 final class PastNotes {
@@ -30,27 +31,15 @@ final class PastNotes {
     /** No beginning before this place binds, since an old worker may have left its path. */
     int bindsFrom;
 
-    /** The times of the events on one clock. */
-    private long[] times = {};
+    private long[] ages = {};
 
     /** @param isStored tells whether the step with a name has an outcome in the ledger */
     void read(List<RunEvent> events, Predicate<String> isStored) {
-        times = timesOf(events);
+        ages = events.stream().mapToLong(RunEvent::age).toArray();
         for (int place = 0; place < events.size(); place++) {
             read(events.get(place), place);
         }
         dropOverruledErrors(isStored);
-    }
-
-    /** Joins the ages of all runs. An age that falls belongs to the next run. */
-    private static long[] timesOf(List<RunEvent> events) {
-        long[] times = new long[events.size()];
-        for (int place = 1; place < times.length; place++) {
-            long before = events.get(place - 1).age();
-            long age = events.get(place).age();
-            times[place] = times[place - 1] + (age < before ? age : age - before);
-        }
-        return times;
     }
 
     private void read(RunEvent event, int place) {
@@ -86,8 +75,8 @@ final class PastNotes {
             if (event.role() == Role.BINDS) {
                 stuckAt.clear();
             }
-        } else if (event.role() == Role.FREE) {
-            first.role = Role.FREE;
+        } else if (event.role() != Role.UNKNOWN) {
+            first.role = event.role() == Role.FREE ? Role.FREE : first.role;
             first.isLate = false;
         }
     }
@@ -134,7 +123,7 @@ final class PastNotes {
         for (PastOperation step : failed) {
             if (overruled.contains(step.name())) {
                 step.setError("", "");
-                bindsFrom = times.length;
+                bindsFrom = ages.length;
             }
         }
     }
@@ -150,8 +139,13 @@ final class PastNotes {
                 : Optional.empty();
     }
 
-    /** Returns for how many milliseconds an operation was open. Without a closing, that is until the end of the past. */
+    /**
+     * Returns for how many milliseconds an operation was open in its last run. Without a closing, that is until the end of the past. An
+     * age that falls belongs to the next run.
+     */
     long durationOf(PastOperation operation) {
-        return times[Math.min(operation.to, times.length - 1)] - times[operation.from];
+        int end = Math.min(operation.to, ages.length - 1);
+        boolean spansRuns = IntStream.range(operation.from, end).anyMatch(place -> ages[place + 1] < ages[place]);
+        return ages[end] - (spansRuns ? 0 : ages[operation.from]);
     }
 }

@@ -26,6 +26,7 @@ final class RunEvents {
     private final RunHost host;
     private final RunPast past;
     private final OpenOperations open;
+    private final Thread handler = Thread.currentThread();
     private final long begunAt;
     private final List<RunEvent> unsent = new ArrayList<>();
 
@@ -40,6 +41,9 @@ final class RunEvents {
 
     /** The threads that have got the outcome of a wait that no earlier run has closed. */
     private final Set<Thread> beyondPast = Collections.newSetFromMap(new WeakHashMap<>());
+
+    /** The age of each thread's last event. */
+    private final Map<Thread, Long> lastAges = new WeakHashMap<>();
 
     private Optional<Happening> last = Optional.empty();
     private Optional<Thread> firstLooseThread = Optional.empty();
@@ -99,7 +103,7 @@ final class RunEvents {
                 && last.map(event -> event.operation().thread.equals(operation.thread))
                         .orElse(true);
         if (operation.isLoose) {
-            noteLooseThread(operation, followsQuiet);
+            noteLooseThread(operation);
         }
         if (!past.hasBegun(operation.id)) {
             unsavedErrors.remove(operation.stored);
@@ -131,12 +135,16 @@ final class RunEvents {
                         .isPresent();
     }
 
-    /** Finds out whether the thread of an operation may have timed another thread, and is not just doing a part of an open step. */
-    private void noteLooseThread(RunOperation operation, boolean followsQuiet) {
+    /**
+     * Finds out whether the thread of an operation may have timed another thread. It has not if it has just had an outcome, or has just
+     * been started by the handler, or if it may do a part of an open step.
+     */
+    private void noteLooseThread(RunOperation operation) {
+        long lastOfThread = lastAges.getOrDefault(operation.thread, lastAges.getOrDefault(handler, 0L));
         firstLooseThread = firstLooseThread.or(() -> Optional.of(operation.thread));
         hasSeveralLooseThreads |= !firstLooseThread.equals(Optional.of(operation.thread));
         boolean isLate = notesLateness
-                && followsQuiet
+                && operation.begunAt - lastOfThread >= LATE_MILLIS
                 && hasSeveralLooseThreads
                 && open.in(RunOperation.State.STARTED)
                         .noneMatch(step -> step.kind == RunOperation.Kind.STEP && (!step.isLoose || step.hasThreads));
@@ -206,6 +214,7 @@ final class RunEvents {
 
     private void happen(Kind kind, RunOperation operation) {
         last = Optional.of(new Happening(kind, operation, age()));
+        lastAges.put(operation.thread, ageOfLastEvent());
     }
 
     /** Forgets the noted events of an id. An open operation with that id begins anew. */
@@ -225,6 +234,14 @@ final class RunEvents {
         certain.add(id);
         unsent.add(new RunEvent(Kind.BEGIN, id, age(), "", false, Role.FREE, false, "", ""));
         hasFreed = true;
+    }
+
+    /** Notes that neither this run nor a later one waits for the late beginnings that have not happened again. */
+    void excuseLate() {
+        for (String id : past.excuseLate()) {
+            certain.add(id);
+            unsent.add(new RunEvent(Kind.BEGIN, id, age(), "", true, Role.BINDS, false, "", ""));
+        }
     }
 
     boolean hasFreed() {

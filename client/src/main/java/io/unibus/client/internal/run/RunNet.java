@@ -11,6 +11,9 @@ final class RunNet {
     /** The time that an event gets beyond its age in the earlier run. */
     static final long MARGIN_MILLIS = 5_000;
 
+    /** The time after which a timer around an operation that cannot start may have fired. */
+    private static final long GATED_MILLIS = 1_000;
+
     private static final String PATH_CURE =
             "choose the path inside a step, mark an added step as independent, or keep a removed step as an empty one";
 
@@ -28,6 +31,9 @@ final class RunNet {
 
     /** True if a step at which the job was stuck has begun as an independent one in this run. */
     private boolean hasAccepted;
+
+    /** True if another thread has got an outcome sooner than it first did, so that a timer around that may decide otherwise. */
+    private boolean hasHurriedThread;
 
     RunNet(RunPast past, OpenOperations open, RunEvents events, RunPace pace) {
         this.past = past;
@@ -56,7 +62,21 @@ final class RunNet {
         } else if (past.isBinding(operation.id)) {
             followsIndependent = false;
         }
-        if (!past.hasBegun(operation.id)) {
+        hasHurriedThread |= operation.isLoose
+                && (past.isStored(operation)
+                        || past.is(operation.id, noted -> noted.closing.isPresent() && !noted.isClosedBy(Kind.FAIL)));
+        boolean isNew = !past.hasBegun(operation.id);
+        if (past.binds() && !pace.isReacting() && (isNew || !past.isPaced())) {
+            open.all()
+                    .filter(other -> other.isLoose && !other.equals(operation) && past.gates(other))
+                    .filter(gated -> events.age() - gated.begunAt > GATED_MILLIS)
+                    .findFirst()
+                    .ifPresent(
+                            gated -> diverge(
+                                    "begun '" + operation.stored + "' while '" + gated.stored
+                                            + "' had to wait for the past: acquire a limiter inside the step, and use its own timeout"));
+        }
+        if (isNew) {
             checkUnprompted("begun '" + operation.stored + "'", held);
         }
     }
@@ -87,7 +107,7 @@ final class RunNet {
     }
 
     void checkReturn() {
-        if (past.firstBinding().isPresent() || (past.binds() && !past.isPaced())) {
+        if (past.firstBinding().isPresent() || (past.binds() && hasHurriedThread && !past.isPaced())) {
             Optional<RunOperation> gated = open.all()
                     .filter(operation -> !operation.kind.isWait() && past.gates(operation))
                     .findFirst();
@@ -138,9 +158,11 @@ final class RunNet {
         if (!pace.isQuietFor(patience())) {
             return true;
         }
-        if (past.firstBinding().isEmpty() && past.isPaced()) {
-            leaveOut(past.lateIds());
-        } else if (followsIndependent && isExact() && isAccepted()) {
+        boolean lacksOnlyLate = past.firstBinding().isEmpty();
+        boolean isAccepted = followsIndependent && isAccepted();
+        if (lacksOnlyLate && (!hasHurriedThread || isAccepted)) {
+            events.excuseLate();
+        } else if (isAccepted && isExact()) {
             leaveOut(past.bindingIds());
         } else {
             divergeAt(gated);
@@ -151,10 +173,14 @@ final class RunNet {
     /** Returns the quiet after which the first binding step will not come. A handler that waits for its turn cannot bring it. */
     private long patience() {
         Optional<PastOperation> missing = past.firstBinding();
-        if (missing.isPresent() && pace.canGoOn()) {
+        if (missing.isEmpty()) {
+            return MARGIN_MILLIS
+                    + (past.isPaced() ? past.firstLate().orElseThrow().beginning.age() : 0);
+        }
+        if (pace.canGoOn()) {
             return missing.get().beginning.age() + MARGIN_MILLIS;
         }
-        return missing.isEmpty() || pace.usesThreads() ? MARGIN_MILLIS : RunPace.REACTION_MILLIS;
+        return pace.usesThreads() ? MARGIN_MILLIS : RunPace.REACTION_MILLIS;
     }
 
     /** Returns whether a deployment has marked a step as independent at which the job was stuck. */

@@ -49,7 +49,7 @@ final class RunPast {
     /** Such operations of other threads, or of old workers. They only keep errors final. */
     private final NavigableMap<Integer, PastOperation> loose = new TreeMap<>();
 
-    /** Those of the loose ones that a timer may have caused. They bind until a paced replay has left them out. */
+    /** Those of the loose ones that a timer may have caused. New operations wait for them too. */
     private final NavigableMap<Integer, PastOperation> late = new TreeMap<>();
 
     /** The ids of the operations whose holds have ended in vain. */
@@ -168,6 +168,11 @@ final class RunPast {
         return isMarked(Kind.PACE);
     }
 
+    /** Returns whether this run withholds errors. A paced one does not, since that may be what has made a probe diverge. */
+    boolean probes() {
+        return isMarked(Kind.PROBE) && !isPaced();
+    }
+
     boolean followsFailedAttempt() {
         return isMarked(Kind.RETRY) || isMarked(Kind.PROBE);
     }
@@ -279,8 +284,13 @@ final class RunPast {
         return binding.values().stream().map(operation -> operation.id).toList();
     }
 
-    List<String> lateIds() {
-        return late.values().stream().map(operation -> operation.id).toList();
+    /** Stops waiting for the late beginnings, and returns their ids. Their steps still keep errors final. */
+    List<String> excuseLate() {
+        List<PastOperation> excused =
+                awaited.values().stream().filter(operation -> operation.isLate).toList();
+        excused.forEach(operation -> awaited.remove(operation.from));
+        late.clear();
+        return excused.stream().map(operation -> operation.id).toList();
     }
 
     /** Returns whether new operations must wait. */
@@ -290,7 +300,7 @@ final class RunPast {
 
     /** Returns whether an operation waits until the past no longer binds. */
     boolean gates(RunOperation operation) {
-        return binds()
+        return (!binding.isEmpty() || (!late.isEmpty() && !wasNotedAnew(operation.id)))
                 && operation.state == RunOperation.State.NEW
                 && !operation.isIndependent
                 && !hasBegun(operation.id)
@@ -411,6 +421,7 @@ final class RunPast {
         boolean hadVoidedOthers = inner.containsKey(id) && is(id, PastOperation::isUnfinished);
         find(id).ifPresent(this::giveUp);
         notes.operations.remove(id);
+        notes.skipped.add(id);
         if (hadVoidedOthers) {
             Set<String> revived = new HashSet<>(voided);
             revived.removeAll(voidIds());

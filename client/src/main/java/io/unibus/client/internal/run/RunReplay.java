@@ -48,9 +48,8 @@ final class RunReplay {
 
     /** Has a probe withhold the error of a step that begins. */
     void begin(RunOperation operation) {
-        operation.isDeferred = past.isMarked(Kind.PROBE)
-                && past.is(operation.id, PastOperation::hasError)
-                && !past.isStored(operation);
+        operation.isDeferred =
+                past.probes() && past.is(operation.id, PastOperation::hasError) && !past.isStored(operation);
     }
 
     /** Returns whether a step has got its value whose error or cancel an earlier attempt has noted. */
@@ -132,8 +131,12 @@ final class RunReplay {
     }
 
     private boolean overtakes(RunOperation head, RunOperation deferred) {
-        return byClosing.compare(head, deferred) < 0
-                || (head.kind.isWork() && !past.is(head.id, PastOperation::isGivenUp));
+        if (byClosing.compare(head, deferred) < 0) {
+            return true;
+        }
+        hasCutProbeShort |=
+                head.state == State.PENDING; // a changed question shows only later whether it needs the error
+        return head.state != State.PENDING && !past.is(head.id, PastOperation::isGivenUp);
     }
 
     /** Returns whether a probe goes on withholding its errors. A working step may be waiting for one of them, so that has a bound. */
@@ -200,8 +203,7 @@ final class RunReplay {
             }
             overdue.add(missed.place());
             if (missed.operation().isLate) { // a step on another thread may have had it inside
-                events.free(missed.operation().id);
-                past.close(missed.operation().id);
+                events.excuseLate();
             }
         } else if (!pace.isQuietFor(canCome ? RunPace.REACTION_MILLIS : pace.turnOfThreads())) {
             return false;
