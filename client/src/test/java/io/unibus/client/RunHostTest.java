@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what a queue does for the engine of a run, in simulated time. The handlers call their host as a gateway would. */
+/** Tests what a queue does for the engine of a run, in simulated time. Most handlers call their host as a gateway would. */
 final class RunHostTest {
     private static final String REASON = "a replay has begun 'post' without 'courier'";
     private static final String ERROR = "e".repeat(4_096);
@@ -171,6 +171,32 @@ final class RunHostTest {
 
         job.await(LONG);
         assertThat(past).isEqualTo(failures(1_000));
+    }
+
+    @Test
+    void longLoopRepeatsNoneOfItsCaughtErrors() {
+        List<Integer> worked = new ArrayList<>();
+        scene.work(world.bob, job -> {
+            int caught = 0;
+            for (int item : IntStream.range(0, 900).toArray()) {
+                try {
+                    job.step("item " + item, () -> {
+                        worked.add(item);
+                        if (item % 3 == 0) {
+                            throw new IllegalStateException(ERROR);
+                        }
+                        return "";
+                    });
+                } catch (IllegalStateException e) {
+                    caught++;
+                }
+            }
+            job.sleep("replay", QueueScene.PARKED);
+            job.reply("caught " + caught);
+        });
+
+        assertThat(scene.submit(JOB.attempts(1)).await(LONG).text()).isEqualTo("caught 300");
+        assertThat(worked).hasSize(900);
     }
 
     @ParameterizedTest

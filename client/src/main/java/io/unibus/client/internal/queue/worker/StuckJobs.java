@@ -27,7 +27,7 @@ final class StuckJobs {
         return new QueueRecord.Wait(job.id(), job.token(), due, 0, labelOf(reason));
     }
 
-    static String labelOf(String reason) {
+    private static String labelOf(String reason) {
         String label = QueueRecord.Wait.STUCK_PREFIX + reason;
         String whole = beginningOf(label, QueueLimits.MAX_PROGRESS_BYTES);
         return whole.length() == label.length()
