@@ -3,9 +3,10 @@
 import asyncio
 import contextlib
 import functools
+import threading
 from collections import Counter
 from collections.abc import Awaitable, Callable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from dataclasses import replace
 from typing import Any
 from unittest.mock import Mock, patch
@@ -318,6 +319,40 @@ class DivergenceTest(JobTest):
         self.assertEqual(self.effects, ["a", "removed", "b", "c"])
 
     @asynchronous
+    async def test_children_may_be_joined_in_another_order(self) -> None:
+        async def handler(job: IncomingJob) -> None:
+            children = [await job.spawn(name, "child") for name in "ab"]
+            await job.join(reversed(children) if self.effects else children)
+            await self.act("report")
+            await job.sleep("nap", 1)
+
+        self.job = FakeJob("", children={"child": "done"})
+        await self.job.run(handler)
+        self.assertEqual(self.effects, ["report"])
+
+    @asynchronous
+    async def test_step_that_has_failed_the_attempt_may_be_replaced(self) -> None:
+        self.failures = {"primary": 1}
+        await self.fails_for_good(self.acting("a", "primary"))
+        await self.job.run(self.acting("a", "backup"))
+        self.assertEqual(self.effects, ["a", "backup"])
+
+    @asynchronous
+    async def test_time_out_on_a_pool_fires_again(self) -> None:
+        def handler(job: sync.IncomingJob) -> None:
+            with ThreadPoolExecutor() as pool:
+                card = pool.submit(job.step, "card", lambda: billed.wait(TIMEOUT))
+                sides.append(bool(wait([card], 0.5).done))
+                if not sides[-1]:
+                    pool.submit(job.step, "invoice", billed.set).result()
+            job.sleep("nap", 1)
+
+        billed, sides = threading.Event(), list[bool]()
+        with patch("unibus._run_replay._MARGIN_SECONDS", TIMEOUT):
+            await self.job.run(unibus.in_thread(handler))
+        self.assertEqual(sides, [False, False])
+
+    @asynchronous
     async def test_cached_step_of_a_concurrent_branch_may_be_left_out(self) -> None:
         async def handler(job: IncomingJob) -> None:
             async def cached() -> None:
@@ -371,18 +406,20 @@ class DivergenceTest(JobTest):
     @asynchronous
     async def test_time_out_that_cancels_nothing_does_not_outlast_its_attempt(self) -> None:
         async def handler(job: IncomingJob) -> None:
-            done, _ = await asyncio.wait([asyncio.ensure_future(job.step("card", alerted.wait))], timeout=seconds)
-            if not done:
+            _, late = await asyncio.wait([asyncio.ensure_future(job.step("card", alerted.wait))], timeout=seconds)
+            if late:
                 await job.step("alert", int, independent=True)
                 alerted.set()
+                await asyncio.wait(late, timeout=None if job.text else 0)
                 raise KeyError
 
-        alerted, seconds = asyncio.Event(), 0.05
-        with self.assertRaises(KeyError):
-            await self.job.run(handler)
-        seconds = DAY
-        with patch("unibus._run_replay._MARGIN_SECONDS", DAY):
-            await self.job.run(handler)
+        for text in "", "awaits the step":
+            job, alerted, seconds = FakeJob(text), asyncio.Event(), 0.05
+            with self.assertRaises(KeyError):
+                await job.run(handler)
+            seconds = DAY
+            with patch("unibus._run_replay._MARGIN_SECONDS", DAY):
+                await job.run(handler)
 
 
 class OldWorkersTest(JobTest):

@@ -100,7 +100,7 @@ class RunReplay:
             self._leave_out(self._past.left_out_before(lone.id))
         if not self._past.binding and self._past.follows_failed_attempt and self._events.is_noting():
             self._reopen()
-        if not self._past.binding:
+        if self._operations.gated and not self._past.binding:
             self._operations.admit_gated()
 
     def head(self) -> RunOperation | None:
@@ -196,9 +196,11 @@ class RunReplay:
             self.skip(unrepeated)
 
     def _has_timed_out(self, step: RunOperation) -> bool:
-        """Returns whether an earlier run has gone on beside a step, and has never got its outcome."""
+        """Returns whether an earlier run has gone on beside a step, by a timer or without ever getting its outcome."""
         past = self._past
-        return not past.closing(step.id) and past.first_missed(step.id) is not None and not past.has_loose_follower(step.id)
+        if (place := past.first_missed(step.id)) is None or past.has_loose_follower(step.id):
+            return False
+        return not past.closing(step.id) or (past.closed_as(step.id, "end") is not None and _may_follow_timer(past.events[place]))
 
     def _may_overtake(self) -> bool:
         """Returns whether a probe can go on without its errors. A working step may be waiting for one of them, so that has a bound."""
@@ -226,7 +228,7 @@ class RunReplay:
 
     def _await_event(self, head: RunOperation, place: int) -> None:
         missed = self._past.events[place]
-        is_timed = place not in self._overdue and (missed.kind == "cancel" or (missed.kind == "begin" and not missed.prompt))
+        is_timed = place not in self._overdue and _may_follow_timer(missed)
         is_in_order = is_timed and all(self._past.was_open_at(each.id, place) for each in self._operations if not each.is_abandoned)
         if is_in_order and not waits_at_semaphore(head.run):
             if self._is_held_too_long(head):
@@ -286,3 +288,7 @@ class RunReplay:
 
     def _diverge(self, deed: str) -> None:
         self._order.diverge(f"a replay has {deed}", is_stuck=self._past.is_paced)
+
+
+def _may_follow_timer(event: RunEvent) -> bool:
+    return event.kind == "cancel" or (event.kind == "begin" and not event.prompt)

@@ -124,6 +124,9 @@ class BlockingSteps(_HandlerBound[StepRun]):
     async def pause(self, name: str, failed: FailedTry, options: StepOptions) -> None:
         self._run(functools.partial(self._twin.pause, name, failed, options, is_loose=self._is_loose()))
 
+    async def name_of_join(self, children: list[str]) -> str:
+        return self._run(lambda: self._twin.name_of_join(children))
+
     async def withdraw(self, name: str) -> bool:
         return self._run(lambda: self._twin.withdraw(name))
 
