@@ -242,6 +242,34 @@ test('each call of an agent inside a tool runs once, with its own key', async ()
   assert.deepEqual([keys.length, new Set(keys).size, thoughts], [4, 4, 4]);
 });
 
+test('a tool that has gone on after the failure of an inner model does not call it again', async () => {
+  const booked: string[] = [];
+  const faults = [() => refusal(400)];
+  const book = async () => {
+    const north = currentTurn().model(() => Promise.resolve('north').then(faults.shift()));
+    const hotel = await north.catch(({ status }) => currentTurn().model(() => `south after ${status}`));
+    await currentTurn().tool('reserve', hotel, () => booked.push(hotel));
+    await approve('Pay?');
+    return hotel;
+  };
+  const job = new FakeJob('');
+  job.answer('pay', 'Approve');
+
+  assert.deepEqual([await resultsOf(job, book), booked], [['south after 400'], ['south after 400']]);
+});
+
+test('no event holds the text of a tool that is tried again', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const texts = t.mock.method(JSON, 'stringify');
+  const faults = [() => Promise.reject(new RetryAfterError('busy', 'secret', 0))];
+
+  assert.deepEqual(await resultsOf(new FakeJob(''), () => Promise.resolve('Paid').then(faults.shift())), ['Paid']);
+  assert.deepEqual(
+    texts.mock.calls.flatMap(({ result }) => result?.match(/secret|is tried again/) ?? []),
+    ['is tried again'],
+  );
+});
+
 test('a tool that does not await its approval fails the job, but an approval may lose a race', async () => {
   const race = () => Promise.race([approve('Pay?'), currentTurn().job.sleep('patience', 60_000)]).then(() => 'Too late');
 
