@@ -20,6 +20,7 @@ import unibus
 from tests.harness import SMALL, BusTest, Test, asynchronous
 from unibus import sync
 from unibus._stored_errors import UnrestorableError, freeze, thaw
+from unibus.testing import FakeJob
 
 
 class Stuck(BaseException):
@@ -224,6 +225,21 @@ class StoredErrorsTest(Test):
         ]:
             self.assertRaises(UnrestorableError, thaw, text, Stuck)
 
+    @asynchronous
+    async def test_replay_takes_the_same_except_for_any_error(self) -> None:
+        for error in Panic(), Frozen(1), Empty(), Unprintable():
+            works = []
+
+            async def pay(job: unibus.IncomingJob, error: BaseException = error, works: list[str] = works) -> str:
+                try:
+                    return await job.step("card", lambda: works.append("card") or throw(error))
+                except type(error):
+                    paid = await job.step("invoice", lambda: works.append("invoice") or "invoice")
+                await job.sleep("clearing", 60)
+                return paid
+
+            self.assertEqual(((await FakeJob("").run(pay)).text, works), ("invoice", ["card", "invoice"]))
+
 
 class FailedAttemptsTest(BusTest):
     @asynchronous
@@ -239,11 +255,14 @@ class FailedAttemptsTest(BusTest):
         async def stepping(job: unibus.IncomingJob) -> None:
             await asyncio.gather(job.step("work", lambda: fail(job)))
 
+        async def branching(job: unibus.IncomingJob) -> None:
+            await asyncio.create_task(plain(job))
+
         def blocking(job: sync.IncomingJob) -> None:
             job.step("work", lambda: fail(job), timeout=60)
 
         queue = await self.alice.create_room(queue=True, history=SMALL)
-        for service, handler in enumerate([plain, stepping, unibus.in_thread(fail), unibus.in_thread(blocking)]):
+        for service, handler in enumerate([plain, stepping, branching, unibus.in_thread(fail), unibus.in_thread(blocking)]):
             async with queue.work(f"s{service}", handler):
                 for name in errors:
                     with self.subTest(service=service, error=name), self.assertLogs("unibus"):
