@@ -203,11 +203,6 @@ class StoredErrorsTest(Test):
         self.assertIsInstance(again(Unprintable()), Unprintable)
         self.assertIsInstance(again(Declined(reason="wide", **{f"field{n}": n for n in range(2000)})), Declined)
 
-    def test_class_only_stores_no_text(self) -> None:
-        text = freeze(Declined(reason="SECRET"), class_only=True)
-        self.assertNotIn("SECRET", text)
-        self.assertIsInstance(thaw(text, Stuck), Declined)
-
     def test_error_says_where_it_first_happened(self) -> None:
         restored = again(again(caught(lambda: throw(KeyError()))))
         self.assertRegex(restored.__notes__[0], r"first happened\n  at throw \(tests/test_stored_errors.py:\d+\)\n  at <lambda>")

@@ -3,7 +3,6 @@ import { Buffer } from 'node:buffer';
 import { CallError, PermanentError, UnibusError } from './errors.js';
 
 const MAX_LENGTH = 2000;
-const MAX_CAUSES = 8;
 /** A getter can make causes without end. */
 const MAX_MEMBERS = 10_000;
 
@@ -86,8 +85,7 @@ export class StepFailures {
   }
 
   /** Returns the step whose work has thrown an error or one of its first causes. */
-  stepOf(error: unknown, depth = MAX_CAUSES): string | undefined {
-    const step = this.#throwers.get(Object(error));
-    return step ?? (depth > 0 && error instanceof Error ? this.stepOf(error.cause, depth - 1) : undefined);
+  stepOf(error: unknown): string | undefined {
+    return [...causesOf(error)].map((each) => this.#throwers.get(Object(each))).find((step) => step !== undefined);
   }
 }

@@ -154,8 +154,8 @@ test('any error fits, and data that is no error is refused', async () => {
   assert.match(again(looping).message, /^aü+\[\.\.\.\]ü+z$/);
   assert.equal(again(looping).code, 7);
 
-  const bare = freeze(Object.assign(new RangeError('SECRET'), { field: 'SECRET' }), true);
-  assert.ok(!bare.includes('SECRET') && thaw(bare, stuck) instanceof RangeError);
+  const fields = Object.fromEntries(Array.from({ length: 2000 }, (_, index) => [`field${index}`, index]));
+  assert.ok(again(Object.assign(new RangeError('wide'), fields)) instanceof RangeError);
 
   for (const text of ['', 'null', '[]', '{"js":7}', '{"java":["java.io.IOException"]}', JSON.stringify({ thrown: 'x'.repeat(5000) })]) {
     assert.throws(() => thaw(text, stuck), UnrestorableError);
@@ -173,8 +173,8 @@ test('whatever a handler throws is a failed attempt that says what and where, wi
     [new Declined('SECRET\n    at SECRET (a.js:1:1)'), /with Declined\n {2}at .*test\/stored-errors.js:\d+:\d+\)/],
     [undefined, /with undefined/],
     [Object.create(null), /with object/],
-    [proxy, /failed with/],
-    [Object.defineProperties(new TypeError(), { stack: { get: refuse }, message: { get: refuse } }), /with TypeError/],
+    [proxy, /with (object|TypeError)/],
+    [Object.defineProperties(new TypeError(), { stack: { get: refuse }, cause: { get: refuse } }), /with TypeError/],
   ];
   await using bus = await open({ onError: () => {} });
   const room = await bus.createRoom('errors.thrown', { queue: true, history: SMALL });
@@ -187,7 +187,7 @@ test('whatever a handler throws is a failed attempt that says what and where, wi
   for (const service of ['plain', 'stepping']) {
     for (const [index, [, message]] of cases.entries()) {
       const job = await room.submit(service, String(index), { attempts: 1 });
-      await assert.rejects(job.result(), { code: 'failed', ...((service === 'plain' || index < 3) && { message }) });
+      await assert.rejects(job.result(), { code: 'failed', message });
       assert.doesNotMatch(JSON.stringify((await job.info()).errors), /SECRET/);
     }
   }

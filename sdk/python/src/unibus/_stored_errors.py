@@ -26,9 +26,9 @@ _LIMITS = Limits(4, 2048, 50), Limits(4, 1000, 50), Limits(3, 300, 50), Limits(2
 _UNKNOWN = '{"unstored":true}'
 
 
-def freeze(error: BaseException, *, class_only: bool = False) -> str:
+def freeze(error: BaseException) -> str:
     """Returns a JSON object of at most 4 KiB, with as much of the error as fits. It never raises."""
-    for limits in (None,) if class_only else (*_LIMITS, None):
+    for limits in (*_LIMITS, None):
         with contextlib.suppress(BaseException):  # of the error's own code
             data = json.dumps(ErrorWriter(limits).error(error), ensure_ascii=False, separators=(",", ":"))
             if len(encoded := data.encode(errors="backslashreplace")) <= MOST_BYTES:  # which is JSON's escape of a lone surrogate

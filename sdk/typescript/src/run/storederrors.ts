@@ -32,8 +32,8 @@ export class UnrestorableError extends Error {
 }
 
 /** Returns a JSON object of at most 4 KiB, with as much of whatever was thrown as fits. It never throws. */
-export function freeze(error: unknown, classOnly = false): string {
-  for (const limits of classOnly ? [undefined] : [...LIMITS, undefined]) {
+export function freeze(error: unknown): string {
+  for (const limits of [...LIMITS, undefined]) {
     try {
       const text = JSON.stringify(new ErrorWriter(limits).thrown(error));
       if (Buffer.byteLength(text) <= MAX_BYTES) return text;

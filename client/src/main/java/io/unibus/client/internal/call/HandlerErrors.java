@@ -23,7 +23,13 @@ public final class HandlerErrors {
     private static final int OUTERMOST = 3;
 
     private static final List<String> SKIPPED = List.of(
-            "java.", "jdk.", "sun.", "io.unibus.client.internal.", "io.unibus.client.job.", "io.unibus.protocol.");
+            "java.",
+            "jdk.",
+            "sun.",
+            "com.sun.",
+            "io.unibus.client.internal.",
+            "io.unibus.client.job.",
+            "io.unibus.protocol.");
 
     private HandlerErrors() {}
 

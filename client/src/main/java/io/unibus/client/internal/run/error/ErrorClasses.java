@@ -19,15 +19,20 @@ final class ErrorClasses {
 
     private final List<ClassLoader> loaders;
 
-    ErrorClasses(Optional<ClassLoader> first) {
-        List<ClassLoader> ofStack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
-                .walk(frames -> frames.map(frame -> frame.getDeclaringClass().getClassLoader())
-                        .filter(Objects::nonNull)
+    /** Asks the loaders of the calling code first, and the client's own last, since a parent may know an older class of a name. */
+    ErrorClasses(Optional<ClassLoader> given) {
+        ClassLoader own = ErrorClasses.class.getClassLoader();
+        List<ClassLoader> ofCallers = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.map(StackWalker.StackFrame::getDeclaringClass)
+                        .filter(type -> !isOfPlatform(type))
+                        .map(Class::getClassLoader)
+                        .filter(loader -> !Objects.equals(loader, own))
                         .toList());
         this.loaders = Stream.of(
-                        first.stream(),
+                        ofCallers.stream(),
+                        given.stream(),
                         Stream.ofNullable(Thread.currentThread().getContextClassLoader()),
-                        ofStack.stream())
+                        Stream.ofNullable(own))
                 .flatMap(each -> each)
                 .distinct()
                 .toList();

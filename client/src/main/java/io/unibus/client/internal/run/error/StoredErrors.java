@@ -38,7 +38,7 @@ public final class StoredErrors {
                 .orElse("{\"unstored\":true}");
     }
 
-    /** Returns a stored error. Its class comes from the handler's loader, or else from one that the calling thread uses. */
+    /** Returns a stored error. Its class comes from the loader of the calling handler, or else from the given one. */
     public static Restored thaw(String text, ClassLoader loader) throws UnrestorableException {
         if (text.length() > ErrorWriter.MAX_BYTES) {
             throw new UnrestorableException("its data is too long");
