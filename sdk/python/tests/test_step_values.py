@@ -37,7 +37,7 @@ class Unreadable:
 
 def pay(card: Mock, invoice: Mock, kind: object, keeps: bool, job: sync.IncomingJob) -> str:
     try:
-        job.step("card", card, type=kind, keep_failure=keeps)
+        job.step("card", card, type=kind, keep_failure=keeps, attempts=3 if keeps else 1)
     except Exception:
         with contextlib.suppress(Exception):
             job.step("invoice", invoice)
@@ -137,7 +137,7 @@ class StepValuesTest(BusTest):
             full = patch("unibus._files.Copies.of", side_effect=OSError("No space left on device"))
             with full if job.attempt == 1 else contextlib.nullcontext():
                 try:
-                    await job.step("draw", draw)
+                    await job.step("draw", draw, attempts=3, backoff=0.01)
                 except Exception:
                     await job.step("sketch", sketch)
             await queue.files.delete((await queue.files.list(all=True))[0].id)

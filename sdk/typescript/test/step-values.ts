@@ -35,7 +35,7 @@ test('a value that can never be stored ends the job past every catch', async (t)
     for (const keepFailure of [false, true]) {
       const [effects, fake] = [[] as string[], new FakeJob('')];
       await assert.rejects(
-        fake.run(paying(effects, value, { ...options, keepFailure })),
+        fake.run(paying(effects, value, { ...options, keepFailure, attempts: keepFailure ? 3 : 1 })),
         (error) => error instanceof PermanentError && error.code === code && !error.message.includes('secret'),
       );
       assert.deepEqual([effects, fake.steps], [['card'], {}]);
@@ -88,7 +88,7 @@ test('a lack of temporary space fails only the attempt, and a deleted file the j
     const { TMPDIR } = process.env;
     if (attempt === 1) process.env.TMPDIR = join(directory, 'absent');
     try {
-      await step('draw', draw).catch(() => step('sketch', sketch));
+      await step('draw', draw, { attempts: 3, backoffMs: 10 }).catch(() => step('sketch', sketch));
     } finally {
       if (TMPDIR === undefined) delete process.env.TMPDIR;
       else process.env.TMPDIR = TMPDIR;

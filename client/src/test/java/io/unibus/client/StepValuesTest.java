@@ -86,8 +86,11 @@ final class StepValuesTest {
                 "null", JsonCodec.of(value -> null, NEW::decode));
         scene.work(
                 scene.world.bob,
-                orInvoice(job ->
-                        job.jsonStep("card", codecs.get(job.text()), StepOption.KEEP_FAILURE, () -> charge("r1"))));
+                orInvoice(job -> job.jsonStep(
+                        "card",
+                        codecs.get(job.text()),
+                        StepOption.KEEP_FAILURE.and(StepOption.attempts(3)),
+                        () -> charge("r1"))));
 
         for (String codec : codecs.keySet()) {
             JobHandle job = scene.submit(JOB.text(codec));
@@ -153,6 +156,7 @@ final class StepValuesTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // the step awaits it
     void voidStepFailsWithTheErrorOfItsFuture() {
         IOException bounced = new IOException("no such mailbox");
         FutureTask<Boolean> task = new FutureTask<>(() -> {

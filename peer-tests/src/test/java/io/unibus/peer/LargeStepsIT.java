@@ -13,6 +13,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.SignalWait;
+import io.unibus.client.job.StepOption;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.HistoryPolicy;
@@ -65,7 +66,7 @@ final class LargeStepsIT {
     /** Replies with the length of its step, and tries in vain to go on from an error. It is replayed after the signal. */
     private void render(IncomingJob job) throws Exception {
         try {
-            String value = job.step("page", () -> {
+            String value = job.step("page", StepOption.attempts(3), () -> {
                 runs.incrementAndGet();
                 return "x".repeat(Integer.parseInt(job.text()));
             });
@@ -156,6 +157,7 @@ final class LargeStepsIT {
         assertFails("files-full", refused);
 
         assertThat(refused.details().errors()).hasSize(2);
+        assertThat(runs).hasValue(3);
     }
 
     @Test
