@@ -21,10 +21,17 @@ branches: set[asyncio.Task[str]] = set()
 current_run: ContextVar[tuple[int, int]] = ContextVar("current_run")  # its key and its number
 
 
-def report_stall(line: logging.LogRecord) -> bool:
-    """Reports the warning about a replay that has waited in vain, and lets each line of the log pass."""
-    if "has waited in vain" in line.getMessage():
-        say(0, *current_run.get(), "stall", 0, line.getMessage())
+class DeclinedError(Exception):
+    def __init__(self, id: int) -> None:
+        super().__init__("as planned")
+        self.id = id
+
+
+def report_warning(line: logging.LogRecord) -> bool:
+    """Reports the warning about a replay that has waited in vain or has diverged, and lets each line of the log pass."""
+    for event, words in ("stall", "has waited in vain"), ("pace", " pace"):
+        if words in line.getMessage():
+            say(0, *current_run.get(), event, 0, line.getMessage())
     return True
 
 
@@ -60,6 +67,13 @@ class Run:
                     return await self.play(op["body"])
             case "Catch":
                 return await self.guard(op["body"], op["error"])
+            case "CatchClass":
+                try:
+                    return await self.play(op["body"])
+                except DeclinedError as error:
+                    return f"declined{error.id}"
+            case "Crash":
+                return await self.play_until_crash(op)
             case "Lock":
                 async with self.locks[op["lock"]]:
                     return await self.play(op["body"])
@@ -87,6 +101,17 @@ class Run:
         if op["pause"]:
             await asyncio.sleep(op["pause"] / 1000)
         return await self.observe(op["id"], lambda: self.job.step(f"n{op['id']}-{side}", lambda: self.work(op["id"], side)))
+
+    async def play_until_crash(self, op: Op) -> str:
+        async def crash() -> None:
+            await asyncio.sleep(op["millis"] / 1000)
+            await asyncio.shield(self.work(op["id"]))  # the judge counts the run as lost once it is asked
+
+        timer = asyncio.create_task(crash())
+        try:
+            return await self.play(op["body"])
+        finally:
+            timer.cancel()
 
     async def guard(self, body: Op, caught: str) -> str:
         try:
@@ -147,6 +172,8 @@ class Run:
                 if op["keepsFailure"]:
                     options["keep_failure"] = True
                 return await self.job.step(op["name"], lambda: self.work(op["id"]), **options)
+            case "Tried":
+                return await self.job.step(name, lambda: self.work(op["id"]), attempts=op["attempts"], backoff=op["backoff"] / 1000)
             case "Outer":
                 return await self.job.step(name, lambda: self.play(op["body"]))
             case "Join":
@@ -174,6 +201,8 @@ class Run:
         await asyncio.sleep(int(millis) / 1000)
         if fate == "OK":
             return f"v{id}"
+        if fate == "DECLINE":
+            raise DeclinedError(id)
         raise unibus.RetryAfterError("busy", "as planned", 0.25) if fate == "BUSY" else unibus.CallError("planned", "as planned")
 
 
@@ -201,5 +230,5 @@ async def obey(bus: unibus.Bus, command: str, key: str, room: str) -> None:
 
 
 if __name__ == "__main__":
-    logging.getLogger("unibus").addFilter(report_stall)
+    logging.getLogger("unibus").addFilter(report_warning)
     asyncio.run(main(obey))

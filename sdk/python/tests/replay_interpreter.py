@@ -75,6 +75,8 @@ class Run:
                         await self.block(op["recovery"])
                         if op["rethrows"]:
                             raise
+                case "Added":
+                    await self.block([op["step"]] if op["step"]["id"] in self.changes else [])
                 case "All":
                     for error in await asyncio.gather(*map(self.block, op["blocks"]), return_exceptions=True):
                         if error:
@@ -96,7 +98,8 @@ class Run:
         seconds: Any = None if op.get("millis") is None else op["millis"] / 1000
         match op["op"]:
             case "Step":
-                return str(await self.job.step(op["name"], lambda: self.work(op), keep_failure=op["keepsFailure"]))
+                options = {"keep_failure": op["keepsFailure"], "attempts": op["attempts"], "backoff": 0.001}
+                return str(await self.job.step(op["name"], lambda: self.work(op), **options))
             case "Join":
                 ends = await self.job.join(self.children[op["spawn"]], timeout=seconds, return_exceptions=not op["raises"])
                 return f"[{','.join(outcome_of(end) if isinstance(end, unibus.CallError) else end.text for end in ends)}]"

@@ -7,6 +7,7 @@ import { ask, obey, outcomeOf, say } from './lines.js';
 
 type Reported =
   | { op: 'Step'; id: number; name: string; keepsFailure: boolean; limit: number | null }
+  | { op: 'Tried'; id: number; attempts: number; backoff: number }
   | { op: 'Outer'; id: number; body: Op }
   | { op: 'Sleep' | 'Join'; id: number; millis: number }
   | { op: 'Signal' | 'Ask'; id: number; limit: number | null }
@@ -20,19 +21,31 @@ type Op =
   | { op: 'Retry'; pause: number; body: Op }
   | { op: 'Limit'; semaphore: number; permits: number; body: Op }
   | { op: 'Catch'; error: string; body: Op }
+  | { op: 'CatchClass'; body: Op }
+  | { op: 'Crash'; id: number; millis: number; body: Op }
   | { op: 'Lock'; lock: number; body: Op }
   | { op: 'Timeout'; millis: number; body: Op }
   | { op: 'Sequence' | 'All' | 'First'; parts: Op[] };
 
 const currentRun = new AsyncLocalStorage<{ key: number; run: unknown }>();
 
-/** Writes a line of the log, and reports the warning about a replay that has waited in vain. */
+/** Writes a line of the log, and reports the warning about a replay that has waited in vain or has diverged. */
 function log(line: string): void {
   console.error(line);
-  if (!line.includes('as in an earlier run')) return;
+  const event = line.includes(' pace') ? 'pace' : line.includes('as in an earlier run') && 'stall';
+  if (!event) return;
   const current = currentRun.getStore();
   if (!current) throw new Error(`No run is known for this warning: ${line}`);
-  say(0, current.key, current.run, 'stall', 0, line);
+  say(0, current.key, current.run, event, 0, line);
+}
+
+class DeclinedError extends Error {
+  readonly id: number;
+
+  constructor(id: number) {
+    super('as planned');
+    this.id = id;
+  }
 }
 
 class Semaphore {
@@ -91,6 +104,12 @@ async function handle(job: WorkerJob): Promise<string> {
       }
       case 'Catch':
         return play(op.body).catch((error) => (outcomeWithDelay(error) === `!${op.error}` ? op.error : Promise.reject(error)));
+      case 'CatchClass':
+        return play(op.body).catch((error) => (error instanceof DeclinedError ? `declined${error.id}` : Promise.reject(error)));
+      case 'Crash': {
+        const timer = setTimeout(() => work(op.id).catch(() => {}), op.millis);
+        return play(op.body).finally(() => clearTimeout(timer));
+      }
       case 'Lock': {
         const holder = Promise.allSettled([lastHolders.get(op.lock)]).then(() => play(op.body));
         lastHolders.set(op.lock, holder);
@@ -131,6 +150,8 @@ async function handle(job: WorkerJob): Promise<string> {
     switch (op.op) {
       case 'Step':
         return job.step(op.name, () => work(op.id), { ...limit, ...(op.keepsFailure && { keepFailure: true }) });
+      case 'Tried':
+        return job.step(name, () => work(op.id), { attempts: op.attempts, backoffMs: op.backoff });
       case 'Outer':
         return job.step(name, () => play(op.body));
       case 'Sleep':
@@ -156,6 +177,7 @@ async function handle(job: WorkerJob): Promise<string> {
     }
     await pause(Number(millis));
     if (fate === 'OK') return `v${id}`;
+    if (fate === 'DECLINE') throw new DeclinedError(id);
     throw fate === 'BUSY' ? new RetryAfterError('busy', 'as planned', 250) : new CallError('planned', 'as planned');
   }
 

@@ -4,7 +4,7 @@ import { FakeJob } from 'unibus/testing';
 import { ask, obey, outcomeOf, say } from './lines.js';
 
 type Child = { id: number; service: string; stamp: number };
-type Step = { op: 'Step'; id: number; name: string; keepsFailure: boolean; emits: boolean; body: Op[] };
+type Step = { op: 'Step'; id: number; name: string; keepsFailure: boolean; attempts: number; emits: boolean; body: Op[] };
 type Spawn = { op: 'Spawn'; id: number; name: string; naming: string; children: Child[]; later: Child[] };
 type Call =
   | Step
@@ -18,6 +18,7 @@ type Op =
   | Call
   | { op: 'If'; call: number; contains: string; body: Op[]; otherwise: Op[] }
   | { op: 'Try'; body: Op[]; recovery: Op[]; rethrows: boolean }
+  | { op: 'Added'; step: Step }
   | { op: 'All'; blocks: Op[][] };
 type Answer = { name: string; text: string; comment: string };
 type Script = { seed: number; allow: string[]; signals: string[]; answers: Answer[]; handler: Op[] };
@@ -47,6 +48,8 @@ async function handle(job: WorkerJob): Promise<string> {
           await block(op.recovery);
           if (op.rethrows) throw error;
         });
+      } else if (op.op === 'Added') {
+        if (changes.includes(op.step.id)) await observe(op.step);
       } else if (op.op === 'All') {
         for (const end of await Promise.allSettled(op.blocks.map(block))) if (end.status === 'rejected') throw end.reason;
       } else {
@@ -69,7 +72,7 @@ async function handle(job: WorkerJob): Promise<string> {
   async function call(op: Call): Promise<unknown> {
     switch (op.op) {
       case 'Step':
-        return job.step(op.name, () => work(op), { keepFailure: op.keepsFailure });
+        return job.step(op.name, () => work(op), { keepFailure: op.keepsFailure, attempts: op.attempts, backoffMs: 1 });
       case 'Join': {
         const joined = children.get(op.spawn) ?? [];
         if (op.raises) return `[${(await job.join(joined)).map(({ text }) => text)}]`;

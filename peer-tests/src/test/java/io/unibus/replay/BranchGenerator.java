@@ -65,7 +65,8 @@ final class BranchGenerator {
         BranchOp body = any(new Place(0, Set.of()));
         BranchOp replay =
                 family.awaitsUpgrade() || isLong() ? signal(Cue.PARKING) : new BranchOp.Hazard(id(), Fate.THROW);
-        return sequence(body, replay, step(0));
+        boolean crashes = family.catchesErrors() && oneIn(3);
+        return sequence(crashes ? new BranchOp.Crash(id(), millis(), body) : body, replay, step(0));
     }
 
     /** Returns whether a native timer that can fire stands in a branch. */
@@ -75,12 +76,19 @@ final class BranchGenerator {
                 .anyMatch(timeout -> timeout.millis() < DAY_MILLIS);
     }
 
+    /** Returns false if branches reach a limiter in a random order. The guide says to acquire such a one inside the step. */
+    static boolean followsGuide(BranchOp handler) {
+        return handler.find(BranchOp.Read.class).findAny().isEmpty();
+    }
+
     private BranchOp any(Place place) {
         return switch (pick(family.patterns().stream().filter(place::admits).toList())) {
             case STEP -> step();
             case FAILING_STEP -> failingStep(Fate.THROW, false);
             case OPTIONAL_STEP -> new BranchOp.Catch("planned", failingStep(Fate.THROW_ALWAYS, false));
             case KEPT_FAILURE -> act(new BranchOp.Catch("planned", failingStep(Fate.THROW, true)));
+            case CAUGHT_ERROR -> act(new BranchOp.CatchClass(failingStep(Fate.DECLINE, false)));
+            case TRIED_STEP -> triedStep();
             case CAUGHT_RETRY_AFTER -> caughtRetryAfter();
             case STEP_TIMEOUT -> stepTimeout();
             case PAUSE -> new BranchOp.Pause(millis());
@@ -142,17 +150,20 @@ final class BranchGenerator {
         int backoff = oneIn(3) ? 0 : millis();
         boolean keepsPermit = oneIn(4);
         boolean isTimed = oneIn(2);
+        boolean fallsBack = family.catchesErrors() && !isTimed && !retries;
         Optional<Supplier<BranchOp>> prelude = pick(List.of(
                 Optional.empty(),
                 Optional.of(BranchOp.Read::new),
                 Optional.of(() -> new BranchOp.Pause(random.nextInt(1, 30)))));
         return all(some(permits + 1, 8, () -> {
-            BranchOp step = shortStep(retries && oneIn(3) ? Fate.THROW : oneIn(4) ? fate() : Fate.OK);
+            Fate failure = fallsBack ? Fate.DECLINE : Fate.THROW;
+            BranchOp step = shortStep((retries || fallsBack) && oneIn(3) ? failure : oneIn(4) ? fate() : Fate.OK);
             BranchOp call = isTimed ? timed(step) : step;
             BranchOp limited = new BranchOp.Limit(
                     semaphore, permits, retries && keepsPermit ? new BranchOp.Retry(backoff, call) : call);
             BranchOp tried = retries && !keepsPermit ? new BranchOp.Retry(backoff, limited) : limited;
-            BranchOp item = isTimed ? new BranchOp.Act(id(), 0, Fate.OK, tried) : tried;
+            BranchOp caught = fallsBack ? new BranchOp.CatchClass(tried) : tried;
+            BranchOp item = isTimed || fallsBack ? new BranchOp.Act(id(), 0, Fate.OK, caught) : caught;
             return prelude.map(first -> sequence(first.get(), item)).orElse(item);
         }));
     }
@@ -180,6 +191,16 @@ final class BranchGenerator {
             case 2 -> signal(Cue.NEVER);
             default -> ask(Cue.NEVER);
         };
+    }
+
+    /** Makes a step with tries. A pause in which the job parks comes only once. */
+    private BranchOp triedStep() {
+        boolean parks = isLong();
+        int attempts = parks ? 2 : random.nextInt(2, 5);
+        int backoff = parks ? PARKING_MILLIS : 1 + millis() / 4;
+        int failures = random.nextInt(1, attempts + 1);
+        BranchOp step = new BranchOp.Tried(id(), millis(), attempts, backoff, failures);
+        return failures < attempts ? step : act(new BranchOp.CatchClass(step));
     }
 
     private BranchOp caughtRetryAfter() {

@@ -7,6 +7,7 @@ import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.replay.BranchOp.Cause;
 import io.unibus.replay.EffectJudge.Breach;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,9 @@ final class BranchJob {
     /** The time after which a wait gets what was meant for a parked job. A step behind a lock keeps its job from parking. */
     private static final long PARKING_LIMIT_MILLIS = 8_000;
 
+    /** A job stays stuck if so many of its runs have diverged for good. A busy machine can cause one or two. */
+    private static final int STUCK_RUNS = 3;
+
     final BranchTrial trial;
     final JobHandle handle;
     private final Executor people;
@@ -33,6 +37,7 @@ final class BranchJob {
     private final Map<String, String> listed = new HashMap<>();
 
     private final Set<String> everListed = new HashSet<>();
+    private final Set<Instant> endsOfStuckPauses = new HashSet<>();
     private JobPhase phase = JobPhase.WAITING;
 
     BranchJob(BranchTrial trial, JobHandle handle, Executor people) {
@@ -56,6 +61,12 @@ final class BranchJob {
                     judge -> now.errors()
                             .forEach(error ->
                                     judge.attemptFailed(error.code(), error.text(), System.currentTimeMillis())));
+        }
+        if (now.stuck().isPresent() && now.due().filter(endsOfStuckPauses::add).isPresent()) {
+            trial.tell("the job is stuck: " + now.stuck().get(), EffectJudge::diverged);
+            if (endsOfStuckPauses.size() == STUCK_RUNS) {
+                trial.fail(Breach.STUCK, now.stuck().get());
+            }
         }
         if (phase == JobPhase.FAILED) {
             trial.fail(

@@ -22,6 +22,8 @@ sealed interface BranchOp {
         THROW,
         /** It throws that error, and so does each later try. */
         THROW_ALWAYS,
+        /** It throws an error of the handler's own class {@code Declined}, which holds the id of the work. */
+        DECLINE,
         /** It throws the error {@code busy}, which asks for a retry after 250 ms. */
         BUSY,
         /** Its attempt is lost. */
@@ -79,6 +81,22 @@ sealed interface BranchOp {
     record Step(int id, String name, int millis, Fate fate, boolean keepsFailure, Optional<Integer> limit)
             implements Work {}
 
+    /** A step with tries of its own, whose work is declined so many times. */
+    record Tried(int id, int millis, int attempts, int backoff, int failures) implements Work {
+        @Override
+        public Fate fate() {
+            return Fate.DECLINE;
+        }
+    }
+
+    /** A block during which the attempt is lost, once, if a run stays in it for so long. */
+    record Crash(int id, int millis, BranchOp body) implements Work, Wrapper {
+        @Override
+        public Fate fate() {
+            return Fate.LOSE;
+        }
+    }
+
     /** A decision: after its body and a pause, it runs a step that is named after the body's outcome. */
     record Act(int id, int pause, Fate fate, BranchOp body) implements Work, Wrapper {}
 
@@ -113,6 +131,9 @@ sealed interface BranchOp {
 
     /** A block that turns one error into its outcome. */
     record Catch(String error, BranchOp body) implements Wrapper {}
+
+    /** A block that catches the class {@code Declined}, and then gives {@code declined} and the id in that error. */
+    record CatchClass(BranchOp body) implements Wrapper {}
 
     /** A block that holds one of the run's two locks. */
     record Lock(int lock, BranchOp body) implements Wrapper {}

@@ -72,9 +72,13 @@ final class BranchTrial {
                 judge.end(run, id, outcome, System.currentTimeMillis());
             }
             case BranchWorker.STALL -> judge.stalled(run, outcome);
+            case BranchWorker.PACE -> {
+                note("run " + run + " warns: " + outcome);
+                judge.diverged();
+            }
             case "late" -> {
                 note("run " + run + ": a timer of " + outcome + " ms fires");
-                judge.timerFired(run, Integer.parseInt(outcome), System.currentTimeMillis());
+                judge.timerFired(run, Integer.parseInt(outcome), System.currentTimeMillis(), isWorkerSlow.getAsBoolean());
             }
             default -> {
                 note("run " + run + " is over");
@@ -103,7 +107,9 @@ final class BranchTrial {
 
     synchronized void fail(Breach kind, String detail) {
         if (breach.isEmpty()) {
-            Breach found = kind == Breach.TIMER && isWorkerSlow.getAsBoolean() ? Breach.OVERLOAD : kind;
+            // A released library does not stop a replay that cannot repeat such a timer.
+            boolean isExcused = judge.isOverloaded() && (kind == Breach.STUCK || family.awaitsUpgrade());
+            Breach found = isExcused ? Breach.OVERLOAD : kind;
             breach = Optional.of(found);
             verdict = found + ": " + detail;
         }
@@ -117,9 +123,18 @@ final class BranchTrial {
         return breach().isEmpty();
     }
 
-    /** Returns whether the library is to blame for a breach. A trial on an overloaded machine is neither right nor wrong. */
+    /** Returns whether the library is to blame for a breach. It is not for an overloaded machine, or for a stuck job that ignores the guide. */
     boolean isWrong() {
-        return breach().filter(kind -> kind != Breach.OVERLOAD).isPresent();
+        return breach().filter(kind -> kind != Breach.OVERLOAD && (kind != Breach.STUCK || followsGuide()))
+                .isPresent();
+    }
+
+    boolean isLoud() {
+        return breach().filter(Breach::isLoud).isPresent();
+    }
+
+    boolean followsGuide() {
+        return BranchGenerator.followsGuide(handler);
     }
 
     synchronized int eventCount() {

@@ -39,7 +39,7 @@ final class BranchesIT {
     private static final int QUICK_SEEDS = 32;
     private static final int SEEDS = 2_000;
     private static final int LIMIT_SEEDS = 200;
-    private static final int TIMER_SEEDS = 300;
+    private static final int UNRESTRICTED_SEEDS = 1_000;
     private static final int MIXED_SEEDS = 100;
     private static final int DESCRIBED = Integer.getInteger("unibus.traces", 5);
 
@@ -84,9 +84,11 @@ final class BranchesIT {
         sideBySide(Stream.of(language), bench -> bench.checkLaw(LIMIT_SEEDS, seed -> Family.LIMITS));
     }
 
-    @Test
-    void nativeTimersInBranchesAreCounted() {
-        sideBySide(languages(), Bench::countTimersInBranches);
+    /** Runs one language at a time, since a busy machine makes timers fire. */
+    @ParameterizedTest
+    @MethodSource("languages")
+    void noHandlerHasAWrongEffect(Language language) {
+        sideBySide(Stream.of(language), Bench::checkEverything);
     }
 
     @ParameterizedTest
@@ -140,16 +142,21 @@ final class BranchesIT {
             requireRight(language + " within the law", trials);
         }
 
-        void countTimersInBranches() throws IOException, InterruptedException {
-            List<BranchTrial> trials = endlessTrials(language, seed -> Family.BRANCHED_TIMERS)
-                    .filter(trial -> BranchGenerator.hasTimerInBranch(trial.handler))
-                    .limit(count(TIMER_SEEDS))
-                    .toList();
+        /** Runs handlers of which a few may fail or stay stuck, but none may have a wrong effect or hang. */
+        void checkEverything() throws IOException, InterruptedException {
+            List<BranchTrial> trials = trials(language, count(UNRESTRICTED_SEEDS), seed -> Family.EVERYTHING);
             try (BranchWorker worker = start()) {
-                driver.run(trials, List.of(worker), SHORT_PATIENCE);
+                driver.run(trials, List.of(worker, worker), BranchDriver.PATIENCE);
             }
-            summarize(language + " with native timers in branches", trials);
-            wrongOnes(trials).forEach(trial -> System.out.println(trial.headline()));
+            BranchCounts counts = new BranchCounts(trials);
+            System.out.print(language + ": " + counts.describe());
+            System.out.println(describe(trials.size() == 1 ? trials : counts.loud()));
+            if (!counts.wrong().isEmpty()) {
+                fail(language + " has wrong handlers:\n" + describe(counts.wrong()));
+            }
+            assertThat(counts.loudShare())
+                    .as("the share of the handlers that follow the guide, but fail or stay stuck")
+                    .isLessThan(0.01);
         }
 
         /** Finds handlers that are right with a release. Runs them with this tree, and once more with an upgrade while they wait. */
@@ -227,6 +234,9 @@ final class BranchesIT {
     }
 
     private static Family familyWithinTheLaw(long seed) {
+        if (seed % 2 == 1) {
+            return Family.ERRORS;
+        }
         return seed % 8 == 0 ? Family.SEQUENTIAL_TIMERS : Family.LAW;
     }
 
@@ -273,16 +283,20 @@ final class BranchesIT {
         summarize(title, trials);
         List<BranchTrial> wrong = wrongOnes(trials);
         if (!wrong.isEmpty()) {
-            fail(wrong.stream().map(BranchTrial::headline).collect(Collectors.joining("\n", title + ":\n", "\n\n"))
-                    + wrong.stream().limit(DESCRIBED).map(BranchTrial::describe).collect(Collectors.joining("\n")));
+            fail(title + ":\n" + describe(wrong));
         }
     }
 
-    /** Returns the trials with a breach, those with the shortest traces first. */
+    /** Returns the headlines of trials, and then the shortest traces. */
+    private static String describe(List<BranchTrial> trials) {
+        List<BranchTrial> sorted = trials.stream().sorted(Comparator.comparing(BranchTrial::eventCount)).toList();
+        return Stream.concat(
+                        sorted.stream().map(BranchTrial::headline),
+                        sorted.stream().limit(DESCRIBED).map(trial -> "\n" + trial.describe()))
+                .collect(Collectors.joining("\n"));
+    }
+
     private static List<BranchTrial> wrongOnes(List<BranchTrial> trials) {
-        return trials.stream()
-                .filter(BranchTrial::isWrong)
-                .sorted(Comparator.comparing(BranchTrial::eventCount))
-                .toList();
+        return trials.stream().filter(BranchTrial::isWrong).toList();
     }
 }

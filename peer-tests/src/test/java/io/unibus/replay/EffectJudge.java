@@ -22,14 +22,21 @@ final class EffectJudge {
         /** A use gave an outcome that nothing had caused. */
         WRONG_OUTCOME,
         HANG,
-        /** A replay gave up waiting for an event of its past, as if the code had changed. */
+        /** The replay of a released library gave up waiting for an event of its past, as if the code had changed. */
         STALL,
-        /** A replay let a timer fire that was ample for the work itself. */
+        /** A replay let a timer fire that was ample for the work itself, and acted on that. */
         TIMER,
+        /** The job's replays diverge again and again. */
+        STUCK,
         /** The job or an attempt failed with an error that was not planned. */
         FAILURE,
-        /** The machine was so slow that a timer was not ample. That ends a trial, but is no fault of the library. */
-        OVERLOAD
+        /** A slow machine has made a timer fire, which no replay can repeat. That ends a trial, but is no fault of the library. */
+        OVERLOAD;
+
+        /** Returns whether the job has stopped with an error, before any wrong effect. */
+        boolean isLoud() {
+            return this == STUCK || this == FAILURE || this == OVERLOAD;
+        }
     }
 
     /** Allows for the rounding of the clocks of two clients. */
@@ -38,11 +45,11 @@ final class EffectJudge {
     /** A replay may hold a step, and those before it, for as long as each first took. So a timer is ample only for far shorter steps. */
     private static final long SLOW_MILLIS = BranchGenerator.AMPLE_MILLIS / 3;
 
-    /** The quiet after which the rules take a beginning for the effect of a timer. */
+    /** The quiet after which the rules of 0.7.0 take a beginning for the effect of a timer. */
     private static final long LATE_MILLIS = 50;
 
     /** The latest try of some work. */
-    private record Try(int run, String side, Fate fate) {}
+    private record Try(int number, int run, String side, Fate fate) {}
 
     private final BiConsumer<Breach, String> onBreach;
     private final Map<Integer, BranchOp.Reported> ops = new HashMap<>();
@@ -79,6 +86,16 @@ final class EffectJudge {
     private final Map<Integer, Long> lastEvents = new HashMap<>();
 
     private final Set<Integer> lateRuns = new HashSet<>();
+
+    /** For each step whose error is caught by its class, the id of the decision that follows. */
+    private final Map<Integer, Integer> fallbacks = new HashMap<>();
+
+    /** The runs in which an ample timer has fired without an excuse. */
+    private final Set<Integer> stalledRuns = new HashSet<>();
+
+    private boolean isOverloaded;
+    private boolean hasReopenedTimer;
+    private boolean hasDiverged;
     private int runs;
 
     EffectJudge(BranchOp handler, BiConsumer<Breach, String> onBreach) {
@@ -96,6 +113,9 @@ final class EffectJudge {
                 .map(BranchOp.Step::id)
                 .collect(Collectors.toSet());
         handler.find(BranchOp.Reported.class).forEach(op -> ops.put(op.id(), op));
+        handler.find(BranchOp.Act.class)
+                .filter(act -> act.body() instanceof BranchOp.CatchClass)
+                .forEach(act -> act.body().find(BranchOp.Work.class).forEach(step -> fallbacks.put(step.id(), act.id())));
     }
 
     /** Begins a run, and returns its number. */
@@ -110,11 +130,17 @@ final class EffectJudge {
     /** Takes the warning of a replay. Python loses a run by cancelling its handler, and the library notes that like any other cancel. */
     void stalled(int run, String warning) {
         if (isPrompt && lateRuns.stream().anyMatch(late -> late < run && brokenRuns.contains(late))) {
-            // Rule 4a takes that for a timer, and holds a stored step without a closing until its time-out.
+            // 0.7.0 takes that for a timer, and holds a stored step without a closing until its time-out.
             onBreach.accept(Breach.OVERLOAD, "an operation has begun late in a run that was cut off");
         } else if (lostRuns.isEmpty() || !warning.contains("in vain for the cancel of")) {
             onBreach.accept(Breach.STALL, "run " + run + " warns: " + warning);
         }
+    }
+
+    /** Takes the end of a replay that has diverged, which interrupts the work that it had taken up again. */
+    void diverged() {
+        hasDiverged = true;
+        brokenRuns.add(runs);
     }
 
     /** Returns whether a timer that cancels nothing has fired in a run, although all its steps have returned. No library can see that. */
@@ -126,7 +152,7 @@ final class EffectJudge {
 
     void begin(int run, int id, long now) {
         if (op(id) instanceof BranchOp.Act act && act.body() instanceof BranchOp.Timeout timer && isTied(run, timer)) {
-            onBreach.accept(Breach.OVERLOAD, "a timer has fired together with the end of its steps");
+            isOverloaded = true;
         }
         if (now - lastEvents.getOrDefault(run, now) >= LATE_MILLIS) {
             lateRuns.add(run);
@@ -138,17 +164,24 @@ final class EffectJudge {
         }
     }
 
-    /** Takes the firing of a native timer. One of a few seconds must not fire, unless its step is really slow. */
-    void timerFired(int run, int millis, long now) {
+    /** Takes the firing of a native timer. One of a few seconds must not fire, unless its step or the worker is really slow. */
+    void timerFired(int run, int millis, long now, boolean isWorkerSlow) {
         firedIn.put(millis, run);
         if (millis == BranchGenerator.AMPLE_MILLIS && !endedRuns.contains(run)) {
-            judgeAmpleTimer(now);
+            if (isWorkerSlow || isSlow(now)) {
+                isOverloaded = true;
+            } else {
+                stalledRuns.add(run);
+            }
         }
     }
 
-    private void judgeAmpleTimer(long now) {
-        boolean isSlow = wasSlow || timedSince.values().stream().anyMatch(since -> now - since > SLOW_MILLIS);
-        onBreach.accept(isSlow ? Breach.OVERLOAD : Breach.TIMER, "an ample timer has fired");
+    private boolean isSlow(long now) {
+        return wasSlow || timedSince.values().stream().anyMatch(since -> now - since > SLOW_MILLIS);
+    }
+
+    private static boolean followsAmpleTimer(BranchOp.Work work) {
+        return work.find(BranchOp.Timeout.class).limit(1).anyMatch(timer -> timer.millis() == BranchGenerator.AMPLE_MILLIS);
     }
 
     /** Begins some work, on one side of a decision. Returns its fate, and the milliseconds that it takes. */
@@ -161,8 +194,13 @@ final class EffectJudge {
         if (last != null) {
             judgeRepetition(work, last, side);
         }
-        Fate fate = last == null || work.fate() == Fate.THROW_ALWAYS ? work.fate() : Fate.OK;
-        tries.put(id, new Try(run, side, fate));
+        if (side.equals("late") && stalledRuns.contains(run) && followsAmpleTimer(work)) {
+            onBreach.accept(Breach.TIMER, "#" + id + " acts on an ample timer");
+        }
+        int number = last == null ? 1 : last.number() + 1;
+        int failures = work instanceof BranchOp.Tried tried ? tried.failures() : 1;
+        Fate fate = number <= failures || work.fate() == Fate.THROW_ALWAYS ? work.fate() : Fate.OK;
+        tries.put(id, new Try(number, run, side, fate));
         if (fate == Fate.LOSE) {
             lostRuns.add(run);
             brokenRuns.add(run);
@@ -171,22 +209,42 @@ final class EffectJudge {
         if (fate == Fate.THROW && work instanceof BranchOp.Step step && !step.keepsFailure()) {
             brokenRuns.add(run);
         }
-        return fate + " " + (last == null && work instanceof BranchOp.Step step ? step.millis() : 0);
+        return fate + " " + (last == null ? firstMillisOf(work) : 0);
+    }
+
+    private static int firstMillisOf(BranchOp.Work work) {
+        if (work instanceof BranchOp.Tried tried) {
+            return tried.millis();
+        }
+        return work instanceof BranchOp.Step step ? step.millis() : 0;
     }
 
     private void judgeRepetition(BranchOp.Work work, Try last, String side) {
         boolean wasInterrupted = brokenRuns.contains(last.run()) && !returnedIn.containsKey(work.id());
         if (!last.side().equals(side)) {
             // No library sees a native timer fire, so a crash just after it can reopen its decision.
-            if (!(wasInterrupted && work.parts().get(0) instanceof BranchOp.Timeout)) {
+            if (wasInterrupted && work.parts().get(0) instanceof BranchOp.Timeout) {
+                hasReopenedTimer = true;
+            } else {
                 onBreach.accept(Breach.BOTH_SIDES, "#" + work.id() + " acts on " + last.side() + " and on " + side);
             }
+        } else if (hasWorked(fallbacks.getOrDefault(work.id(), 0))) {
+            onBreach.accept(Breach.BOTH_SIDES, "#" + work.id() + " works after its fallback");
         } else if (!(wasInterrupted
                 || work instanceof BranchOp.Hazard
+                || work instanceof BranchOp.Crash
+                || (last.fate() == Fate.DECLINE && mayTryAgain(work, last))
                 || last.fate() == Fate.THROW_ALWAYS
                 || last.fate() == Fate.BUSY)) {
             onBreach.accept(Breach.REPEATED, "#" + work.id() + " works again");
         }
+    }
+
+    /** Returns whether declined work has tries left, or has got them anew from an attempt that was lost or has failed. */
+    private boolean mayTryAgain(BranchOp.Work work, Try last) {
+        return (work instanceof BranchOp.Tried tried && last.number() < tried.attempts())
+                || !brokenRuns.isEmpty()
+                || tries.keySet().stream().anyMatch(id -> op(id) instanceof BranchOp.Hazard);
     }
 
     /** Takes an outcome. An error is judged only when it fails an attempt. */
@@ -221,7 +279,7 @@ final class EffectJudge {
     /** Takes the error of an attempt, as the queue has it. */
     void attemptFailed(String code, String text, long now) {
         if (code.equals("replay-diverged") && timedSteps.stream().anyMatch(id -> text.contains("'n" + id + "'"))) {
-            judgeAmpleTimer(now); // the report of that timer may still be on its way
+            isOverloaded |= isSlow(now); // the report of that timer may still be on its way
         }
         boolean keepsItsSide = code.equals("replay-diverged")
                 && hurriedSteps.stream().anyMatch(name -> text.contains("'" + name + "'"));
@@ -248,6 +306,24 @@ final class EffectJudge {
     boolean hasLasted(int id, long millis, long now) {
         Long beginning = beginnings.get(id);
         return beginning != null && now - beginning >= millis;
+    }
+
+    /** Returns whether a timer has fired because the machine was slow. */
+    boolean isOverloaded() {
+        return isOverloaded;
+    }
+
+    /** Returns whether a crash has cut off the step after a native timer before anything was stored, and the other side has followed. */
+    boolean hasReopenedTimer() {
+        return hasReopenedTimer;
+    }
+
+    boolean hasLostRun() {
+        return !lostRuns.isEmpty();
+    }
+
+    boolean hasDiverged() {
+        return hasDiverged;
     }
 
     int runs() {

@@ -4,6 +4,7 @@ import static io.unibus.replay.Pattern.ALL;
 import static io.unibus.replay.Pattern.AMPLE_TIMER;
 import static io.unibus.replay.Pattern.ANY_TIMER;
 import static io.unibus.replay.Pattern.APPROVAL;
+import static io.unibus.replay.Pattern.CAUGHT_ERROR;
 import static io.unibus.replay.Pattern.CAUGHT_RETRY_AFTER;
 import static io.unibus.replay.Pattern.CLEAR_RACE;
 import static io.unibus.replay.Pattern.DEADLINE;
@@ -28,6 +29,7 @@ import static io.unibus.replay.Pattern.STEP;
 import static io.unibus.replay.Pattern.STEPS_BESIDE_WAIT;
 import static io.unibus.replay.Pattern.STEP_TIMEOUT;
 import static io.unibus.replay.Pattern.TIMED_STEP;
+import static io.unibus.replay.Pattern.TRIED_STEP;
 import static io.unibus.replay.Pattern.WITHDRAWAL;
 
 import java.util.List;
@@ -35,14 +37,16 @@ import java.util.stream.Stream;
 
 /** The kinds of generated handlers. A pattern that a family names twice is twice as likely. */
 enum Family {
-    /** Branches within the conditions of the law. */
+    /** Branches whose races only the job's own steps and waits decide. They need only the API of 0.7.0. */
     LAW,
-    /** Native time-outs around the steps of an otherwise sequential handler, which the law also covers. */
+    /** The same with errors that are caught by their class, steps with tries of their own, and crashes at any time. */
+    ERRORS,
+    /** Native time-outs around the steps of an otherwise sequential handler. */
     SEQUENTIAL_TIMERS,
-    /** Semaphores and ample native timers, which it covers too. */
+    /** Semaphores and ample native timers. */
     LIMITS,
-    /** Native timers in branches, which it does not cover. */
-    BRANCHED_TIMERS,
+    /** All of these together, and native timers in branches. A few of them cannot be replayed. */
+    EVERYTHING,
     /** Those of {@link #LAW} that need only the API of 0.5.0. */
     RACES,
     /** Handlers of which many are right with 0.4.0. */
@@ -93,6 +97,7 @@ enum Family {
                         OPEN_TOGETHER,
                         LOCKED_TOOLS);
             case LAW -> RACES.with(STEP_TIMEOUT, WITHDRAWAL);
+            case ERRORS -> LAW.with(CAUGHT_ERROR, CAUGHT_ERROR, CAUGHT_ERROR, CAUGHT_ERROR, TRIED_STEP, TRIED_STEP, TRIED_STEP);
             case RELEASE_0_6 -> LAW.with(LIMITED_BATCH, TIMED_STEP, TIMED_STEP);
             case LIMITS ->
                 List.of(
@@ -112,7 +117,7 @@ enum Family {
                         LIMITED_BATCH,
                         LIMITED_BATCH,
                         LIMITED_BATCH);
-            case BRANCHED_TIMERS -> RACES.with(ANY_TIMER, ANY_TIMER, ANY_TIMER, ANY_TIMER, SHORT_TIMER, SHORT_TIMER);
+            case EVERYTHING -> ERRORS.with(ANY_TIMER, ANY_TIMER, ANY_TIMER, ANY_TIMER, SHORT_TIMER, SHORT_TIMER, TIMED_STEP, LIMITED_BATCH, LIMITED_BATCH);
             case SEQUENTIAL_TIMERS, RELEASE_0_6_TIMERS ->
                 List.of(STEP, SLEEP, JOIN, SIGNAL, SHORT_TIMER, SHORT_TIMER, AMPLE_TIMER, SEQUENCE);
         };
@@ -122,6 +127,11 @@ enum Family {
     boolean awaitsUpgrade() {
         return List.of(RELEASE_0_4, RELEASE_0_5, RELEASE_0_6, RELEASE_0_6_TIMERS)
                 .contains(this);
+    }
+
+    /** Returns whether its handlers catch errors that they do not keep, and crash at any time. */
+    boolean catchesErrors() {
+        return patterns().contains(CAUGHT_ERROR);
     }
 
     private List<Pattern> with(Pattern... more) {

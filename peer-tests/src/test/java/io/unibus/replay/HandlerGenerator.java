@@ -31,6 +31,7 @@ final class HandlerGenerator {
     private final boolean parks;
     private final boolean emits;
     private final boolean asks;
+    private final boolean hasRarePatterns;
     private int lastId;
 
     private HandlerGenerator(long seed, boolean isForFake, boolean parks) {
@@ -39,6 +40,7 @@ final class HandlerGenerator {
         this.parks = parks;
         this.emits = oneIn(3);
         this.asks = seed % 3 == 0;
+        this.hasRarePatterns = seed % 4 != 0;
     }
 
     /** Makes a handler for a queue. If its job parks, deadlines that a signal races leave time for that. */
@@ -61,6 +63,9 @@ final class HandlerGenerator {
         if (asks && depth < MAX_DEPTH && oneIn(2)) {
             return depth == 0 && oneIn(2) ? List.of(new Op.All(some(2, 3, this::tool))) : question(depth);
         }
+        if (hasRarePatterns && depth < MAX_DEPTH && oneIn(5)) {
+            return rarePattern(depth);
+        }
         // A thread of Java does not know which step it is inside, so branches begin only at the top.
         return switch (depth == MAX_DEPTH ? 0 : random.nextInt(depth == 0 ? 14 : 12)) {
             case 0 -> List.of(step());
@@ -75,6 +80,33 @@ final class HandlerGenerator {
         };
     }
 
+    /** Makes a step with tries, a saga, an unjoined child, or a faulty deployment, which takes many seconds. */
+    private List<Op> rarePattern(int depth) {
+        return switch (random.nextInt(isForFake ? 3 : parks && depth == 0 ? 5 : 4)) {
+            case 0 -> List.of(triedStep());
+            case 1 -> List.of(new Op.Try(List.of(triedStep()), List.of(step()), false));
+            case 2 -> List.of(new Op.Try(List.of(oneIn(2) ? triedStep() : step(name(), false, errors(), List.of())), List.of(step()), true));
+            case 3 -> List.of(spawn(name(), some(1, 2, () -> new Op.Child(id(), "child", 0, some(0, 2, () -> THROW)))));
+            default -> {
+                Op.Hazard replay = new Op.Hazard(id(), List.of(THROW));
+                yield List.of(new Op.Added(quietStep(), replay.id()), quietStep(), replay);
+            }
+        };
+    }
+
+    private Op triedStep() {
+        List<Fate> fates = some(1, 4, () -> pick(List.of(THROW, THROW, THROW, THROW, FAIL, LOSE)));
+        return new Op.Step(id(), name(), false, random.nextInt(2, 4), emits, fates, List.copyOf(some(0, 1, this::quietStep)));
+    }
+
+    private Op.Step quietStep() {
+        return new Op.Step(id(), name(), false, 1, false, List.of(), List.of());
+    }
+
+    private List<Fate> errors() {
+        return some(1, 2, () -> pick(List.of(THROW, THROW, FAIL, LOSE)));
+    }
+
     private Op caughtError() {
         if (oneIn(6)) {
             Op refused = step(name(), oneIn(3), List.of(oneIn(2) ? LARGE : INVALID), List.of());
@@ -83,7 +115,7 @@ final class HandlerGenerator {
         boolean keeps = oneIn(2);
         // A kept error of an inner step would be no work of the outer one.
         List<Op> inner = some(0, 1, () -> step(name(), false, keeps ? List.of() : fates(), List.of()));
-        Op failing = step(name(), keeps, some(1, 2, () -> pick(List.of(THROW, THROW, FAIL, LOSE))), inner);
+        Op failing = step(name(), keeps, errors(), inner);
         return new Op.Try(List.of(failing), List.of(!keeps && oneIn(2) ? failing : step()), false);
     }
 
@@ -222,7 +254,7 @@ final class HandlerGenerator {
     }
 
     private Op step(String name, boolean keepsFailure, List<Fate> fates, List<Op> body) {
-        return new Op.Step(id(), name, keepsFailure, emits, fates, body);
+        return new Op.Step(id(), name, keepsFailure, 1, emits, fates, body);
     }
 
     private Op sleep(String name) {

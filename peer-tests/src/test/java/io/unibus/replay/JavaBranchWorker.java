@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -42,13 +43,13 @@ final class JavaBranchWorker implements BranchWorker {
     private final Interpreter.World world;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<String, Run> latestRuns = new ConcurrentHashMap<>();
-    private final StallListener stalls = new StallListener();
+    private final PaceListener paces = new PaceListener();
     private List<ServiceHandle> services = List.of();
 
     JavaBranchWorker(UnibusClient client, Interpreter.World world) {
         this.client = client;
         this.world = world;
-        LOG.addHandler(stalls);
+        LOG.addHandler(paces);
     }
 
     @Override
@@ -91,17 +92,29 @@ final class JavaBranchWorker implements BranchWorker {
     public void close() {
         client.close();
         threads.shutdownNow();
-        LOG.removeHandler(stalls);
+        LOG.removeHandler(paces);
     }
 
-    /** Reports the warnings about replays that have waited in vain. */
-    private final class StallListener extends Handler {
+    /** The error that the handlers catch by its class. */
+    private static final class DeclinedException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        final int id;
+
+        DeclinedException(int id) {
+            super("as planned");
+            this.id = id;
+        }
+    }
+
+    /** Reports the warnings about replays that have diverged. */
+    private final class PaceListener extends Handler {
         @Override
         public void publish(LogRecord line) {
-            if (line.getMessage().contains("as its earlier run did")) {
+            if (line.getMessage().contains(" pace")) {
                 Run run = latestRuns.get(String.valueOf(line.getParameters()[0]));
                 if (run != null) {
-                    run.report(STALL, 0, new SimpleFormatter().formatMessage(line));
+                    run.report(PACE, 0, new SimpleFormatter().formatMessage(line));
                 }
             }
         }
@@ -134,10 +147,14 @@ final class JavaBranchWorker implements BranchWorker {
         String play(BranchOp op) throws Exception {
             if (op instanceof BranchOp.Act act) {
                 return act(act);
+            } else if (op instanceof BranchOp.Crash crash) {
+                return playUntilCrash(crash);
             } else if (op instanceof BranchOp.Reported reported) {
                 return observe(reported.id(), () -> call(reported, "n" + reported.id()));
             } else if (op instanceof BranchOp.Catch guarded) {
                 return guard(guarded);
+            } else if (op instanceof BranchOp.CatchClass guarded) {
+                return catchClass(guarded);
             } else if (op instanceof BranchOp.Lock locked) {
                 return playWithPermit(locks.get(locked.lock()), locked.body());
             } else if (op instanceof BranchOp.Limit limit) {
@@ -178,6 +195,31 @@ final class JavaBranchWorker implements BranchWorker {
                     throw e;
                 }
                 return guarded.error();
+            }
+        }
+
+        private String catchClass(BranchOp.CatchClass guarded) throws Exception {
+            try {
+                return play(guarded.body());
+            } catch (DeclinedException e) {
+                return "declined" + e.id;
+            }
+        }
+
+        private String playUntilCrash(BranchOp.Crash crash) throws Exception {
+            CompletableFuture<Boolean> hasLeft = new CompletableFuture<>();
+            var unused = hasLeft.completeOnTimeout(false, crash.millis(), TimeUnit.MILLISECONDS)
+                    .thenAcceptAsync(
+                            isOver -> {
+                                if (!isOver && report("work", crash.id(), "-").startsWith("LOSE")) {
+                                    job.giveUp();
+                                }
+                            },
+                            threads);
+            try {
+                return play(crash.body());
+            } finally {
+                hasLeft.complete(true);
             }
         }
 
@@ -260,6 +302,9 @@ final class JavaBranchWorker implements BranchWorker {
         private String call(BranchOp.Reported op, String name) throws Exception {
             if (op instanceof BranchOp.Step step) {
                 return step(step);
+            } else if (op instanceof BranchOp.Tried tried) {
+                StepOption tries = StepOption.attempts(tried.attempts(), Duration.ofMillis(tried.backoff()));
+                return job.step(name, tries, () -> work(tried.id(), "-"));
             } else if (op instanceof BranchOp.Outer outer) {
                 return job.step(name, () -> play(outer.body()));
             } else if (op instanceof BranchOp.Join join) {
@@ -301,12 +346,13 @@ final class JavaBranchWorker implements BranchWorker {
                     : job.step(step.name(), work);
         }
 
-        private String work(int id, String side) throws InterruptedException {
+        private String work(int id, String side) throws InterruptedException, DeclinedException {
             String[] words = report("work", id, side).split(" ", 2);
             Thread.sleep(Long.parseLong(words[1]));
             return switch (BranchOp.Fate.valueOf(words[0])) {
                 case OK -> "v" + id;
                 case THROW, THROW_ALWAYS -> throw new CallException("planned", "as planned");
+                case DECLINE -> throw new DeclinedException(id);
                 case BUSY -> throw JobFailureException.retryAfter(Duration.ofMillis(250), "busy", "as planned");
                 case LOSE -> {
                     job.giveUp();

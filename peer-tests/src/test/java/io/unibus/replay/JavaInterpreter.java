@@ -162,6 +162,8 @@ final class JavaInterpreter implements Interpreter {
                                     : choice.otherwise());
                 } else if (op instanceof Op.Try guarded) {
                     guard(guarded);
+                } else if (op instanceof Op.Added added) {
+                    block(changes.contains(added.step().id()) ? List.of(added.step()) : List.of());
                 } else if (op instanceof Op.All all) {
                     branch(all);
                 } else {
@@ -240,6 +242,9 @@ final class JavaInterpreter implements Interpreter {
                 }
                 return value;
             };
+            if (step.attempts() > 1) {
+                return job.jsonStep(step.name(), WORDS, StepOption.attempts(step.attempts(), Duration.ofMillis(1)), work);
+            }
             return step.keepsFailure()
                     ? job.jsonStep(step.name(), WORDS, StepOption.KEEP_FAILURE, work)
                     : job.jsonStep(step.name(), WORDS, work);

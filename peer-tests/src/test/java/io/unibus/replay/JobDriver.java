@@ -153,14 +153,18 @@ final class JobDriver {
         }
     }
 
-    /** Retries the job, unless its handler has made a mistake, or has thrown the same final failure of a child before. */
+    /** Retries the job, unless its handler has made a mistake, or has thrown the same final error before. */
     private boolean retry(JobDetails failed) {
         String outcome = "!" + failed.info().error().orElseThrow();
         trial.tell(
                 "the job fails as " + outcome + ": "
                         + failed.errors().get(failed.errors().size() - 1).text(),
                 model -> failed.errors().forEach(error -> model.attemptFailed("!" + error.code())));
-        if (!trial.ask(model -> model.failed(outcome)) || !failures.add(outcome)) {
+        if (!trial.ask(model -> model.failed(outcome))) {
+            return false;
+        }
+        if (!failures.add(outcome)) {
+            trial.tell("that is final", model -> model.failedAgain(outcome));
             return false;
         }
         trial.waits().stream()

@@ -80,12 +80,13 @@ sealed interface Op {
         int id();
     }
 
-    /** A step that emits {@code <ID}, runs its body, does its work, and emits {@code ID>}. */
-    record Step(int id, String name, boolean keepsFailure, boolean emits, List<Fate> fates, List<Op> body)
+    /** A step that emits {@code <ID}, runs its body, does its work, and emits {@code ID>}. Its tries are 1 ms apart at first. */
+    record Step(int id, String name, boolean keepsFailure, int attempts, boolean emits, List<Fate> fates, List<Op> body)
             implements Call {
         @Override
         public String line() {
             return "step " + name + (keepsFailure ? ", keeping its failure" : "") + (emits ? ", emitting" : "")
+                    + (attempts > 1 ? ", with " + attempts + " tries" : "")
                     + note(fates);
         }
 
@@ -168,6 +169,19 @@ sealed interface Op {
         @Override
         public List<List<Op>> blocks() {
             return List.of(body, recovery);
+        }
+    }
+
+    /** A step that a faulty deployment adds. It is there in two replays, once the code with the id {@code after} has run. */
+    record Added(Step step, int after) implements Op {
+        @Override
+        public String line() {
+            return "added after #" + after + " has run";
+        }
+
+        @Override
+        public List<List<Op>> blocks() {
+            return List.of(List.of(step));
         }
     }
 

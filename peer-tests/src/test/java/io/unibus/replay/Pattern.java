@@ -8,6 +8,10 @@ enum Pattern {
     /** A step that always fails, and whose error is ignored. */
     OPTIONAL_STEP,
     KEPT_FAILURE,
+    /** A step whose error is caught by its class, without being kept, and leads to a fallback. */
+    CAUGHT_ERROR,
+    /** A step with tries of its own. If they run out, a fallback follows. */
+    TRIED_STEP,
     CAUGHT_RETRY_AFTER,
     STEP_TIMEOUT,
     PAUSE,
@@ -40,7 +44,7 @@ enum Pattern {
     OUTER_STEP,
     /** Two steps side by side that take one lock. */
     LOCKED_TOOLS,
-    /** Steps side by side behind a semaphore. Some are tried twice, follow a pause, or have a time-out of a few seconds. */
+    /** Steps side by side behind a semaphore. Some are tried twice, fall back, follow a pause, or have a time-out of a few seconds. */
     LIMITED_BATCH,
     /** A wait whose signal is caused by a step beside it. */
     APPROVAL,

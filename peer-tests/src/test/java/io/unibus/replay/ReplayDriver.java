@@ -91,7 +91,11 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
             trial.tell("the fake job is done", ReplayModel::done);
             return false;
         }
-        trial.tell("the fake job throws " + outcome, model -> model.attemptFailed(outcome));
+        String event = "the fake job throws " + outcome;
+        trial.tell(event, model -> model.attemptFailed(outcome));
+        if (trial.ask(model -> model.isFinal(outcome))) {
+            return trial.countOf(event) < 3; // the second run may be a probe, and the third one a retry
+        }
         if (outcome.startsWith("!flaky") || outcome.equals("!abandoned")) {
             return true;
         }

@@ -23,6 +23,12 @@ final class ReplayModel {
     /** The outcomes of calls in a run that is over. A job never fails with them. */
     private static final Set<String> CUT_OFF = Set.of(ASLEEP, "!cancelled", "!ended");
 
+    /** No generated handler needs so many runs, unless an error that is final uses up its attempts. */
+    private static final int MAX_RUNS = 90;
+
+    /** A replay that diverges is repeated once, and then leaves its job stuck. */
+    private static final int DIVERGING_RUNS = 2;
+
     /** One run of the handler. */
     private static final class Run {
         final List<Integer> changes = new ArrayList<>();
@@ -51,6 +57,7 @@ final class ReplayModel {
     private final Map<Integer, Op.Call> calls = new HashMap<>();
     private final Map<Integer, Op.Child> children = new HashMap<>();
     private final List<Run> runs = new ArrayList<>();
+    private final StepErrors stepErrors;
     private final Set<Integer> begun = new HashSet<>();
     private final Map<Integer, Integer> tries = new HashMap<>();
     private final Map<Integer, Effect> effects = new HashMap<>();
@@ -79,19 +86,26 @@ final class ReplayModel {
         this.usesThreads = usesThreads;
         this.clock = clock;
         this.onBreach = onBreach;
+        this.stepErrors = new StepErrors(handler);
         Op.find(Op.Call.class, handler).forEach(call -> calls.put(call.id(), call));
         Op.find(Op.Spawn.class, handler)
                 .forEach(spawn -> spawn.later().forEach(child -> children.put(child.id(), child)));
     }
 
-    /** Begins a run. Returns its number, followed by the spawns that have their later lists, and by each question once for each change. */
+    /** Begins a run. Returns its number, followed by the spawns that have their later lists, by the added steps, and by each question once for each change. */
     List<Integer> beginRun() {
         require(mistake.isEmpty(), "the handler runs again after its mistake", mistake);
+        require(runs.size() < MAX_RUNS, "the handler runs again and again", runs.size());
         Run run = new Run();
         run.start = clock.getAsLong();
         Op.find(Op.Spawn.class, handler)
                 .map(Op.Spawn::id)
                 .filter(outcomes::containsKey)
+                .forEach(run.changes::add);
+        Op.find(Op.Added.class, handler)
+                .filter(added -> tries.containsKey(added.after()))
+                .map(added -> added.step().id())
+                .filter(id -> runs.stream().filter(each -> each.changes.contains(id)).count() < DIVERGING_RUNS)
                 .forEach(run.changes::add);
         runs.add(run);
         Op.find(Op.Ask.class, handler)
@@ -158,10 +172,16 @@ final class ReplayModel {
             Effect earlier = effects.remove(id);
             require(earlier == null || (earlier.run().isLost && !outcomes.containsKey(id)), "a step runs again", id);
             require(!run.begunTooLate.contains(id), "a step runs after a wait or a mistake has ended its run", id);
-            if (fate == Fate.OK
-                    || fate == Fate.LARGE
-                    || fate == Fate.INVALID
-                    || (step.keepsFailure() && fate != Fate.LOSE)) {
+            require(!run.changes.contains(id), "a replay that has taken another path starts work", id);
+            require(!stepErrors.hasFinalError(id), "a step runs after its fallback", id);
+            require(
+                    step.attempts() == 1 || run.errors.stream().noneMatch(error -> error.startsWith("!fatal-" + id + "-")),
+                    "a step has another try after a permanent error",
+                    id);
+            stepErrors.worked(id, fate);
+            if (fate == Fate.LARGE || fate == Fate.INVALID) {
+                mistake = outcome;
+            } else if (fate == Fate.OK || (step.keepsFailure() && fate != Fate.LOSE)) {
                 effects.put(id, new Effect(outcome, run));
                 run.follows.put(id, List.copyOf(run.decisions));
                 decisions.values().forEach(Decision::doubt);
@@ -189,8 +209,8 @@ final class ReplayModel {
                 historyOf(ask).waited();
             }
             run.isAsleep |= outcome.equals(ASLEEP);
-        } else if (call instanceof Op.Step) {
-            endStep(run, id, outcome);
+        } else if (call instanceof Op.Step step) {
+            endStep(run, step, outcome);
         } else if (call instanceof Op.Spawn spawn) {
             endSpawn(run, spawn, outcome);
         } else if (call instanceof Op.Join join) {
@@ -207,15 +227,20 @@ final class ReplayModel {
         }
     }
 
-    private void endStep(Run run, int id, String outcome) {
+    private void endStep(Run run, Op.Step step, String outcome) {
+        int id = step.id();
         Effect effect = effects.get(id);
         if (effect != null && effect.outcome().equals(outcome)) {
             stored(run, id, outcome);
         } else {
+            boolean isNew = run.errors.contains(outcome) && !outcomes.containsKey(id);
+            require(isNew || stepErrors.mayRepeat(id, outcome), "a step has an outcome that is not its own", id);
             require(
-                    run.errors.contains(outcome) && !outcomes.containsKey(id),
-                    "a step has an outcome that is not its own",
+                    !outcome.startsWith("!flaky-" + id + "-") || tries.getOrDefault(id, 0) >= step.attempts(),
+                    "a step gives an error before its last try",
                     id);
+            stepErrors.give(id, outcome);
+            run.errors.add(outcome);
         }
     }
 
@@ -373,10 +398,20 @@ final class ReplayModel {
     /** Takes a failure for good, and returns whether a retry makes sense. */
     boolean failed(String outcome) {
         require(
-                mistake.isEmpty() ? outcome.startsWith("!fatal") : outcome.equals(mistake),
+                mistake.isEmpty() ? outcome.startsWith("!fatal") || isFinal(outcome) : outcome.equals(mistake),
                 "the job fails with a wrong code",
                 outcome);
         return mistake.isEmpty();
+    }
+
+    /** Returns whether an error of a step comes again in each replay. */
+    boolean isFinal(String error) {
+        return stepErrors.isFinal(error);
+    }
+
+    /** Takes a failure that a retry has not cured. */
+    void failedAgain(String outcome) {
+        require(isFinal(outcome) || childOfOutcome.containsKey(outcome), "a retry has not tried a step again", outcome);
     }
 
     void retry() {
@@ -410,11 +445,23 @@ final class ReplayModel {
                                 !outcomes.containsKey(call.id()), "both ways of a choice have effects", call.id()));
             } else if (op instanceof Op.Call call && hasEffect(call) && !outcomes.containsKey(call.id())) {
                 onBreach.accept("an effect is missing: " + call.id());
-            } else if (!(op
-                    instanceof Op.Try)) { // which of its steps run depends on the failures that they do not keep
+            } else if (op instanceof Op.Spawn spawn && !isJoined(spawn)) {
+                spawn.children()
+                        .forEach(child -> require(
+                                childOfOutcome.containsValue(child.id()), "the job has not waited for a child", child.id()));
+            } else if (op instanceof Op.Try guarded) { // which of its steps run depends on their failures
+                require(
+                        !(guarded.rethrows() && guarded.body().get(0) instanceof Op.Step step && stepErrors.hasFinalError(step.id())),
+                        "the job is done after its undo",
+                        guarded.body());
+            } else if (!(op instanceof Op.Added)) {
                 op.blocks().forEach(this::walk);
             }
         }
+    }
+
+    private boolean isJoined(Op.Spawn spawn) {
+        return Op.find(Op.Join.class, handler).anyMatch(join -> join.spawn() == spawn.id());
     }
 
     private static boolean hasEffect(Op.Call call) {
