@@ -1,5 +1,4 @@
 // Runs the generated handlers of BranchesIT, also with released libraries. BranchOp.java describes them.
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { readFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { CallError, RetryAfterError, type Service, type WorkerJob } from 'unibus';
@@ -27,14 +26,15 @@ type Op =
   | { op: 'Timeout'; millis: number; body: Op }
   | { op: 'Sequence' | 'All' | 'First'; parts: Op[] };
 
-const currentRun = new AsyncLocalStorage<{ key: number; run: unknown }>();
+/** The latest run of each job, by its id. */
+const latestRuns = new Map<string, { key: number; run: unknown }>();
 
 /** Writes a line of the log, and reports the warning about a replay that has waited in vain or has diverged. */
 function log(line: string): void {
   console.error(line);
   const event = line.includes(' pace') ? 'pace' : line.includes('as in an earlier run') && 'stall';
   if (!event) return;
-  const current = currentRun.getStore();
+  const current = latestRuns.get(/[0-9a-f]{32}/.exec(line)?.[0] ?? '');
   if (!current) throw new Error(`No run is known for this warning: ${line}`);
   say(0, current.key, current.run, event, 0, line);
 }
@@ -76,6 +76,7 @@ function outcomeWithDelay(error: unknown): string {
 async function handle(job: WorkerJob): Promise<string> {
   const { key, handler } = job.json<{ key: number; handler: Op }>();
   const [run] = await ask(key, 0, 'run');
+  latestRuns.set(job.id, { key, run });
   const lastHolders = new Map<number, Promise<string>>();
   const semaphores = new Map<number, Semaphore>();
 
@@ -181,7 +182,7 @@ async function handle(job: WorkerJob): Promise<string> {
     throw fate === 'BUSY' ? new RetryAfterError('busy', 'as planned', 250) : new CallError('planned', 'as planned');
   }
 
-  return currentRun.run({ key, run }, play, handler).finally(() => say(0, key, run, 'over', 0, '-'));
+  return play(handler).finally(() => say(0, key, run, 'over', 0, '-'));
 }
 
 const services: Service[] = [];
