@@ -19,6 +19,7 @@ _log = logging.getLogger("unibus")
 _MARGIN_SECONDS = 5.0
 _SEMAPHORE_SECONDS = 0.5  # between checks during a hold, since a task that reaches a semaphore causes no event
 _LOOSE_SECONDS = 0.25  # for a thread to begin its next step in a probe
+_GATED_SECONDS = 1.0  # after which a timer around a step that cannot start may have fired
 _PATH_CURE = "choose the path inside a step, mark an added step as independent, or keep a removed step as an empty one"
 _TIMER_CURE = "use the timeout of the step or wait itself"
 _HELD_BY_PENDING_HEAD = (
@@ -62,7 +63,11 @@ class RunReplay:
             self._is_accepted |= operation.id in self._past.stuck_at
         elif operation.id in self._past.binding:
             self._follows_independent = False
-        if self.is_holding and not (operation.is_loose or self._past.beginning(operation.id)) and self._operations.head():
+        if operation.is_loose:
+            return
+        if not self._events.is_reacting and (gated := self._long_gated_beside(operation)):
+            self._diverge_at(gated)  # as after a time-out that cancels nothing
+        elif self.is_holding and not self._past.beginning(operation.id) and self._operations.head():
             self._check_unprompted(f"begun {operation.stored!r}")
 
     def check_cancel(self, operation: RunOperation) -> None:
@@ -113,9 +118,11 @@ class RunReplay:
         if head is None:
             if self._may_overtake():
                 return None
-        elif self._place_of_closing(head) < self._place_of_closing(first) or (
-            head.kind in ("step", "pause") and not self._past.is_given_up(head.id)
-        ):
+        elif self._place_of_closing(head) < self._place_of_closing(first):
+            return head
+        elif head.table is operations.pending:  # a changed question shows only later whether it needs the error
+            self.has_cut_probe_short = True
+        elif not self._past.is_given_up(head.id):
             return head
         operations.stop_deferring(first)
         return operations.head()
@@ -169,6 +176,12 @@ class RunReplay:
                 if was_held_back and not (operation.task or operation.outcome is not None):
                     self._operations.line_up(operation)
         self._order.change()
+
+    def _long_gated_beside(self, operation: RunOperation) -> RunOperation | None:
+        gated = next(iter(self._operations.gated.values()), None)
+        if gated and self._past.binding and gated.outer[: len(operation.outer)] == operation.outer:
+            return gated if self._clock.now() - gated.begun_at > _GATED_SECONDS else None
+        return None
 
     def _stands_in_its_place(self, operation: RunOperation) -> bool:
         """Returns false if an operation may have been noted after steps that follow it in the handler."""

@@ -64,8 +64,8 @@ export class RunReplay {
     } else if (this.#past.binding.has(id)) {
       this.#followsIndependent = false;
     }
-    if (!this.isHolding || this.#past.beginning(id)) return;
-    if (this.#open.head()) this.#checkUnprompted(`begun '${stored}'`);
+    if (!this.isHolding) return;
+    if (!this.#past.beginning(id) && this.#open.head()) this.#checkUnprompted(`begun '${stored}'`);
     const isLate = ({ kind, begunMs }: RunOperation) => kind === 'step' && this.#events.ageMs - begunMs > LONG_GATED_MS;
     const late = this.#past.binds && !isPrompt() && this.#open.inState('gated').find(isLate);
     if (late) this.#divergeAt(late);
