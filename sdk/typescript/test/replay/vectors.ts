@@ -156,7 +156,13 @@ class Host implements RunHost, StepStore {
 }
 
 async function handle(handler: Op[], number: number, queue: Queue, host: Host): Promise<void> {
-  const run = new StepRun(new AbortController(), host, host.past(), host, new RunWarnings({ service: 'test', id: 'j', attempt: 1 }, () => {}));
+  const run = new StepRun(
+    new AbortController(),
+    host,
+    host.past(),
+    host,
+    new RunWarnings({ service: 'test', id: 'j', attempt: 1 }, () => {}),
+  );
   const job = stepsOf(host, () => run);
   let lastHolder = Promise.resolve();
 

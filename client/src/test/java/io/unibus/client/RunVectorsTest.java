@@ -33,13 +33,19 @@ final class RunVectorsTest {
 
     @TestFactory
     Stream<DynamicTest> eachRunDoesWhatItsVectorSays() throws IOException {
-        return JsonObject.parseAnswer(Files.readAllBytes(Path.of("../sdk/run-vectors.json"))).objects("vectors").stream()
-                .filter(vector -> vector.strings("languages").isEmpty() || vector.strings("languages").contains("java"))
+        return JsonObject.parseAnswer(Files.readAllBytes(Path.of("../sdk/run-vectors.json")))
+                .objects("vectors")
+                .stream()
+                .filter(vector -> vector.strings("languages").isEmpty()
+                        || vector.strings("languages").contains("java"))
                 .map(vector -> dynamicTest(
                         vector.requiredString("name"),
                         () -> assertThat(tracesOf(vector))
                                 .as(vector.requiredString("name"))
-                                .isEqualTo(vector.objects("runs").stream().map(run -> run.strings(run.strings("java").isEmpty() ? "does" : "java")).toList())));
+                                .isEqualTo(vector.objects("runs").stream()
+                                        .map(run ->
+                                                run.strings(run.strings("java").isEmpty() ? "does" : "java"))
+                                        .toList())));
     }
 
     private static List<List<String>> tracesOf(JsonObject vector) {
@@ -49,13 +55,18 @@ final class RunVectorsTest {
         SimulatedThreads threads = time.useThreads();
         try (threads) {
             for (JsonObject run : vector.objects("runs")) {
-                run.strings("steps").forEach(name -> queue.steps.put(name, new CallPart(MessageType.TEXT, name.getBytes(StandardCharsets.UTF_8))));
+                run.strings("steps")
+                        .forEach(name -> queue.steps.put(
+                                name, new CallPart(MessageType.TEXT, name.getBytes(StandardCharsets.UTF_8))));
                 run.objects("past").forEach(event -> queue.events.add(eventOf(event)));
                 VectorHost host = new VectorHost(time, queue);
                 int number = traces.size() + 1;
-                FutureTask<?> task = new FutureTask<>(() -> new Run(time, host, number).handle(vector.objects("handler")), true);
+                FutureTask<?> task =
+                        new FutureTask<>(() -> new Run(time, host, number).handle(vector.objects("handler")), true);
                 host.start(task);
-                assertThat(time.passUntil(task::isDone, DAY)).as("the end of the run after %s", host.trace).isTrue();
+                assertThat(time.passUntil(task::isDone, DAY))
+                        .as("the end of the run after %s", host.trace)
+                        .isTrue();
                 traces.add(List.copyOf(host.trace));
                 time.pass(Duration.ofMillis(Math.max(0, queue.due - host.millis())));
             }
@@ -94,7 +105,9 @@ final class RunVectorsTest {
         } else if (error instanceof JobFailureException failure) {
             return Optional.of(failure.code());
         } else if (error instanceof CallException failure) {
-            return Optional.of(failure.code()).filter(code -> !List.of(CallException.CANCELLED, CallException.ENDED).contains(code));
+            return Optional.of(failure.code())
+                    .filter(code -> !List.of(CallException.CANCELLED, CallException.ENDED)
+                            .contains(code));
         }
         return Optional.empty();
     }
@@ -124,14 +137,17 @@ final class RunVectorsTest {
                 host.end("is done");
             } catch (Exception e) {
                 boolean isFinal = steps.advice().filter(RunAdvice::isFinal).isPresent()
-                        || (e instanceof JobFailureException failure && failure.delay().isEmpty());
-                host.end((isFinal ? "fails for good with " : "fails with ") + codeOf(e).orElse(e.toString()));
+                        || (e instanceof JobFailureException failure
+                                && failure.delay().isEmpty());
+                host.end((isFinal ? "fails for good with " : "fails with ")
+                        + codeOf(e).orElse(e.toString()));
             }
         }
 
         private void block(List<JsonObject> ops) throws Exception {
             for (JsonObject op : ops) {
-                if (op.number("from").orElse(1L) <= number && number <= op.number("to").orElse(Long.MAX_VALUE)) {
+                if (op.number("from").orElse(1L) <= number
+                        && number <= op.number("to").orElse(Long.MAX_VALUE)) {
                     play(op);
                 }
             }
@@ -149,10 +165,17 @@ final class RunVectorsTest {
             } else if (!op.objects("try").isEmpty()) {
                 guard(op);
             } else if (!op.objects("all").isEmpty()) {
-                List<FutureTask<String>> branches = op.objects("all").stream().map(each -> start(List.of(each))).toList();
+                List<FutureTask<String>> branches = op.objects("all").stream()
+                        .map(each -> start(List.of(each)))
+                        .toList();
                 await(branches, op.bool("settles").orElse(false), DAY);
             } else if (!op.objects("race").isEmpty()) {
-                steps.first("race", StepValue.TEXT, op.objects("race").stream().map(each -> branchOf(List.of(each))).toList());
+                steps.first(
+                        "race",
+                        StepValue.TEXT,
+                        op.objects("race").stream()
+                                .map(each -> branchOf(List.of(each)))
+                                .toList());
             } else if (op.number("within").isPresent()) {
                 limit(op);
             } else if (!op.objects("locked").isEmpty()) {
@@ -212,7 +235,8 @@ final class RunVectorsTest {
         }
 
         private void await(List<FutureTask<String>> branches, boolean settles, Duration limit) throws Exception {
-            time.passUntil(() -> branches.stream().allMatch(FutureTask::isDone) || !(settles || errors.isEmpty()), limit);
+            time.passUntil(
+                    () -> branches.stream().allMatch(FutureTask::isDone) || !(settles || errors.isEmpty()), limit);
             if (!errors.isEmpty()) {
                 throw errors.get(0);
             }
@@ -220,11 +244,17 @@ final class RunVectorsTest {
 
         private void step(String name, JsonObject op) throws Exception {
             StepOption option = StepOption.attempts(
-                    op.number("attempts").orElse(1L).intValue(), Duration.ofMillis(op.number("backoff").orElse(1_000L)));
+                    op.number("attempts").orElse(1L).intValue(),
+                    Duration.ofMillis(op.number("backoff").orElse(1_000L)));
             option = op.bool("independent").orElse(false) ? option.and(StepOption.INDEPENDENT) : option;
             option = op.bool("keep").orElse(false) ? option.and(StepOption.KEEP_FAILURE) : option;
             try {
-                steps.step(name, StepValue.TEXT, Optional.of(option), op.number("timeout").map(Duration::ofMillis), () -> work(name, op));
+                steps.step(
+                        name,
+                        StepValue.TEXT,
+                        Optional.of(option),
+                        op.number("timeout").map(Duration::ofMillis),
+                        () -> work(name, op));
                 host.trace.add("gets " + name);
             } catch (Exception e) {
                 codeOf(e).ifPresent(code -> host.trace.add("gets " + code + " from " + name));

@@ -70,7 +70,8 @@ final class VectorHost implements RunHost, RunThreads {
                     case "isCancelled" -> cancellation.isPresent();
                     case "cancellation" -> cancellation;
                     case "findStep" -> Optional.ofNullable(queue.steps.get((String) arguments[0]));
-                    case "storeStep" -> store((String) arguments[0], new CallPart((MessageType) arguments[1], (byte[]) arguments[2]));
+                    case "storeStep" ->
+                        store((String) arguments[0], new CallPart((MessageType) arguments[1], (byte[]) arguments[2]));
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
     }
@@ -101,7 +102,9 @@ final class VectorHost implements RunHost, RunThreads {
         return Stream.of(
                         event.kind().name().toLowerCase(Locale.ROOT),
                         event.operation(),
-                        event.role() == RunEvent.Role.UNKNOWN ? "" : event.role().name().toLowerCase(Locale.ROOT),
+                        event.role() == RunEvent.Role.UNKNOWN
+                                ? ""
+                                : event.role().name().toLowerCase(Locale.ROOT),
                         event.outer().isEmpty() ? "" : "in " + event.outer(),
                         event.error().isEmpty() ? "" : describeError(event.error()),
                         event.kind() == RunEvent.Kind.PACE ? event.counts() : "")
@@ -159,7 +162,10 @@ final class VectorHost implements RunHost, RunThreads {
     }
 
     private long firstEndOf(List<String> waits) {
-        return waits.stream().mapToLong(wait -> queue.ends.getOrDefault(wait, 0L)).min().orElse(0);
+        return waits.stream()
+                .mapToLong(wait -> queue.ends.getOrDefault(wait, 0L))
+                .min()
+                .orElse(0);
     }
 
     @Override
@@ -175,7 +181,10 @@ final class VectorHost implements RunHost, RunThreads {
 
     @Override
     public void stick(String reason) {
-        end(QUOTED.matcher(reason).results().map(name -> name.group(1)).collect(Collectors.joining(" and ", "is stuck at ", "")));
+        end(QUOTED.matcher(reason)
+                .results()
+                .map(name -> name.group(1))
+                .collect(Collectors.joining(" and ", "is stuck at ", "")));
     }
 
     @Override

@@ -78,7 +78,8 @@ final class BranchTrial {
             }
             case "late" -> {
                 note("run " + run + ": a timer of " + outcome + " ms fires");
-                judge.timerFired(run, Integer.parseInt(outcome), System.currentTimeMillis(), isWorkerSlow.getAsBoolean());
+                judge.timerFired(
+                        run, Integer.parseInt(outcome), System.currentTimeMillis(), isWorkerSlow.getAsBoolean());
             }
             default -> {
                 note("run " + run + " is over");

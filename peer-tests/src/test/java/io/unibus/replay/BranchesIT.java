@@ -289,7 +289,9 @@ final class BranchesIT {
 
     /** Returns the headlines of trials, and then the shortest traces. */
     private static String describe(List<BranchTrial> trials) {
-        List<BranchTrial> sorted = trials.stream().sorted(Comparator.comparing(BranchTrial::eventCount)).toList();
+        List<BranchTrial> sorted = trials.stream()
+                .sorted(Comparator.comparing(BranchTrial::eventCount))
+                .toList();
         return Stream.concat(
                         sorted.stream().map(BranchTrial::headline),
                         sorted.stream().limit(DESCRIBED).map(trial -> "\n" + trial.describe()))

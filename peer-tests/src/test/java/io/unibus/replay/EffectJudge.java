@@ -115,7 +115,8 @@ final class EffectJudge {
         handler.find(BranchOp.Reported.class).forEach(op -> ops.put(op.id(), op));
         handler.find(BranchOp.Act.class)
                 .filter(act -> act.body() instanceof BranchOp.CatchClass)
-                .forEach(act -> act.body().find(BranchOp.Work.class).forEach(step -> fallbacks.put(step.id(), act.id())));
+                .forEach(act ->
+                        act.body().find(BranchOp.Work.class).forEach(step -> fallbacks.put(step.id(), act.id())));
     }
 
     /** Begins a run, and returns its number. */
@@ -181,7 +182,9 @@ final class EffectJudge {
     }
 
     private static boolean followsAmpleTimer(BranchOp.Work work) {
-        return work.find(BranchOp.Timeout.class).limit(1).anyMatch(timer -> timer.millis() == BranchGenerator.AMPLE_MILLIS);
+        return work.find(BranchOp.Timeout.class)
+                .limit(1)
+                .anyMatch(timer -> timer.millis() == BranchGenerator.AMPLE_MILLIS);
     }
 
     /** Begins some work, on one side of a decision. Returns its fate, and the milliseconds that it takes. */

@@ -97,7 +97,8 @@ enum Family {
                         OPEN_TOGETHER,
                         LOCKED_TOOLS);
             case LAW -> RACES.with(STEP_TIMEOUT, WITHDRAWAL);
-            case ERRORS -> LAW.with(CAUGHT_ERROR, CAUGHT_ERROR, CAUGHT_ERROR, CAUGHT_ERROR, TRIED_STEP, TRIED_STEP, TRIED_STEP);
+            case ERRORS ->
+                LAW.with(CAUGHT_ERROR, CAUGHT_ERROR, CAUGHT_ERROR, CAUGHT_ERROR, TRIED_STEP, TRIED_STEP, TRIED_STEP);
             case RELEASE_0_6 -> LAW.with(LIMITED_BATCH, TIMED_STEP, TIMED_STEP);
             case LIMITS ->
                 List.of(
@@ -117,7 +118,17 @@ enum Family {
                         LIMITED_BATCH,
                         LIMITED_BATCH,
                         LIMITED_BATCH);
-            case EVERYTHING -> ERRORS.with(ANY_TIMER, ANY_TIMER, ANY_TIMER, ANY_TIMER, SHORT_TIMER, SHORT_TIMER, TIMED_STEP, LIMITED_BATCH, LIMITED_BATCH);
+            case EVERYTHING ->
+                ERRORS.with(
+                        ANY_TIMER,
+                        ANY_TIMER,
+                        ANY_TIMER,
+                        ANY_TIMER,
+                        SHORT_TIMER,
+                        SHORT_TIMER,
+                        TIMED_STEP,
+                        LIMITED_BATCH,
+                        LIMITED_BATCH);
             case SEQUENTIAL_TIMERS, RELEASE_0_6_TIMERS ->
                 List.of(STEP, SLEEP, JOIN, SIGNAL, SHORT_TIMER, SHORT_TIMER, AMPLE_TIMER, SEQUENCE);
         };

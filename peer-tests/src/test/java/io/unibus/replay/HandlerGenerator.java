@@ -85,7 +85,11 @@ final class HandlerGenerator {
         return switch (random.nextInt(isForFake ? 3 : parks && depth == 0 ? 5 : 4)) {
             case 0 -> List.of(triedStep());
             case 1 -> List.of(new Op.Try(List.of(triedStep()), List.of(step()), false));
-            case 2 -> List.of(new Op.Try(List.of(oneIn(2) ? triedStep() : step(name(), false, errors(), List.of())), List.of(step()), true));
+            case 2 ->
+                List.of(new Op.Try(
+                        List.of(oneIn(2) ? triedStep() : step(name(), false, errors(), List.of())),
+                        List.of(step()),
+                        true));
             case 3 -> List.of(spawn(name(), some(1, 2, () -> new Op.Child(id(), "child", 0, some(0, 2, () -> THROW)))));
             default -> {
                 Op.Hazard replay = new Op.Hazard(id(), List.of(THROW));
@@ -96,7 +100,8 @@ final class HandlerGenerator {
 
     private Op triedStep() {
         List<Fate> fates = some(1, 4, () -> pick(List.of(THROW, THROW, THROW, THROW, FAIL, LOSE)));
-        return new Op.Step(id(), name(), false, random.nextInt(2, 4), emits, fates, List.copyOf(some(0, 1, this::quietStep)));
+        return new Op.Step(
+                id(), name(), false, random.nextInt(2, 4), emits, fates, List.copyOf(some(0, 1, this::quietStep)));
     }
 
     private Op.Step quietStep() {

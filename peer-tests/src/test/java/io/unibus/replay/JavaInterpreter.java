@@ -243,7 +243,8 @@ final class JavaInterpreter implements Interpreter {
                 return value;
             };
             if (step.attempts() > 1) {
-                return job.jsonStep(step.name(), WORDS, StepOption.attempts(step.attempts(), Duration.ofMillis(1)), work);
+                return job.jsonStep(
+                        step.name(), WORDS, StepOption.attempts(step.attempts(), Duration.ofMillis(1)), work);
             }
             return step.keepsFailure()
                     ? job.jsonStep(step.name(), WORDS, StepOption.KEEP_FAILURE, work)

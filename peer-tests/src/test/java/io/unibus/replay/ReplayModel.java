@@ -105,7 +105,8 @@ final class ReplayModel {
         Op.find(Op.Added.class, handler)
                 .filter(added -> tries.containsKey(added.after()))
                 .map(added -> added.step().id())
-                .filter(id -> runs.stream().filter(each -> each.changes.contains(id)).count() < DIVERGING_RUNS)
+                .filter(id ->
+                        runs.stream().filter(each -> each.changes.contains(id)).count() < DIVERGING_RUNS)
                 .forEach(run.changes::add);
         runs.add(run);
         Op.find(Op.Ask.class, handler)
@@ -175,7 +176,8 @@ final class ReplayModel {
             require(!run.changes.contains(id), "a replay that has taken another path starts work", id);
             require(!stepErrors.hasFinalError(id), "a step runs after its fallback", id);
             require(
-                    step.attempts() == 1 || run.errors.stream().noneMatch(error -> error.startsWith("!fatal-" + id + "-")),
+                    step.attempts() == 1
+                            || run.errors.stream().noneMatch(error -> error.startsWith("!fatal-" + id + "-")),
                     "a step has another try after a permanent error",
                     id);
             stepErrors.worked(id, fate);
@@ -409,9 +411,12 @@ final class ReplayModel {
         return stepErrors.isFinal(error);
     }
 
-    /** Takes a failure that a retry has not cured. */
+    /** Takes a failure that a retry has not cured. A probe ends early at a question that is asked again, and so needs another retry. */
     void failedAgain(String outcome) {
-        require(isFinal(outcome) || childOfOutcome.containsKey(outcome), "a retry has not tried a step again", outcome);
+        boolean asksAgain = Op.find(Op.Ask.class, handler)
+                .anyMatch(ask -> historyOf(ask).changesBefore(runs.size()) > 0);
+        boolean isExplained = isFinal(outcome) || childOfOutcome.containsKey(outcome) || asksAgain;
+        require(isExplained, "a retry has not tried a step again", outcome);
     }
 
     void retry() {
@@ -448,10 +453,14 @@ final class ReplayModel {
             } else if (op instanceof Op.Spawn spawn && !isJoined(spawn)) {
                 spawn.children()
                         .forEach(child -> require(
-                                childOfOutcome.containsValue(child.id()), "the job has not waited for a child", child.id()));
+                                childOfOutcome.containsValue(child.id()),
+                                "the job has not waited for a child",
+                                child.id()));
             } else if (op instanceof Op.Try guarded) { // which of its steps run depends on their failures
                 require(
-                        !(guarded.rethrows() && guarded.body().get(0) instanceof Op.Step step && stepErrors.hasFinalError(step.id())),
+                        !(guarded.rethrows()
+                                && guarded.body().get(0) instanceof Op.Step step
+                                && stepErrors.hasFinalError(step.id())),
                         "the job is done after its undo",
                         guarded.body());
             } else if (!(op instanceof Op.Added)) {

@@ -23,7 +23,8 @@ final class StepErrors {
                 .filter(guarded -> !guarded.recovery().equals(guarded.body()))
                 .forEach(guarded -> {
                     if (guarded.body().get(0) instanceof Op.Step step && !step.keepsFailure()) {
-                        Op.find(Op.Step.class, guarded.recovery()).forEach(fallback -> causes.put(fallback.id(), step.id()));
+                        Op.find(Op.Step.class, guarded.recovery())
+                                .forEach(fallback -> causes.put(fallback.id(), step.id()));
                     }
                 });
     }
@@ -35,7 +36,8 @@ final class StepErrors {
 
     /** Returns whether a replay may give this error without the step's work. */
     boolean mayRepeat(int step, String error) {
-        return given.contains(new Given(step, error)) && finals.getOrDefault(step, error).equals(error);
+        return given.contains(new Given(step, error))
+                && finals.getOrDefault(step, error).equals(error);
     }
 
     /** Takes the work of a step. A fallback that fails leaves the error before it open. */
