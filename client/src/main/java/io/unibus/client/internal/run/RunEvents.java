@@ -257,9 +257,12 @@ final class RunEvents {
 
     /** Tells the next run that this attempt has failed, if that changes anything. Returns whether the run must save for that. */
     boolean markAttempt(Kind mark) {
+        boolean hasUnsent = unsent.stream().anyMatch(event -> event.kind() == Kind.FAIL || event.kind() == Kind.CANCEL);
+        if (!(hasUnfinished || hasUnsent || past.hasUnfinished())) {
+            return false; // the beginning of the step that has failed the attempt would bind
+        }
         send();
-        boolean isNeeded = (hasUnfinished || past.hasUnfinished()) && (!past.isMarked(mark) || hasSentBeginning);
-        return isNeeded && mark(mark, "");
+        return (!past.isMarked(mark) || hasSentBeginning) && mark(mark, "");
     }
 
     /**
