@@ -107,11 +107,13 @@ class StoredErrorsTest(Test):
         self.assertEqual((type(cause), cause.errno, str(cause)), (FileNotFoundError, errno.ENOENT, str(error.__cause__)))
 
     def test_errors_of_the_standard_library_come_back_alike(self) -> None:
+        database = sqlite3.connect(":memory:")
+        self.addCleanup(database.close)
         for error in [
             caught(lambda: {"a": 1}["b"]),
             caught(lambda: json.loads("{")),
             caught(b"\xff".decode),
-            caught(lambda: sqlite3.connect(":memory:").execute("SELECT x")),
+            caught(lambda: database.execute("SELECT x")),
             subprocess.CalledProcessError(2, ["make"], stderr=b"no rule"),
             TimeoutError(),
             Frozen(17),
