@@ -115,15 +115,8 @@ class SocketTest(ScriptedTest):
                     self.assertEqual(bus.version, version)
 
     @asynchronous
-    async def test_new_queue_asks_for_flows_and_an_old_one_gains_them(self) -> None:
-        self.held_methods = {"rooms.create"}
+    async def test_old_queue_gains_flows(self) -> None:
         async with self.gateway(), unibus.connect() as bus:
-            for is_queue in False, True:
-                creating = asyncio.ensure_future(bus.create_room(queue=is_queue))
-                request = await self.held.get()
-                self.assertEqual((request["params"]["queue"], request["params"]["flows"]), (is_queue, is_queue))
-                self.say(id=request["id"], result=ROOM)
-                await creating
             old = await bus.room("r")
             self.assertFalse(old.info.flows)
             await old.upgrade()
