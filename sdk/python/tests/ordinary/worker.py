@@ -1,32 +1,38 @@
-"""The worker of OrdinaryHandlersIT, which also runs with released libraries. WorkerProcess.java describes its lines.
+"""The worker of the judge, which also runs with released libraries. WorkerProcess.java describes its lines.
 
 It runs as a script, since importing the package of the tests would put this tree's library before a released one.
 """
 
 import asyncio
+import importlib
 import inspect
 import os
 import sys
 from pathlib import Path
-from typing import Any
 
-import handlers
 from world import World
 
 import unibus
 
 HANDLERS = {
     name.replace("_", ""): handler
-    for name, handler in inspect.getmembers(handlers, inspect.iscoroutinefunction)
+    for name, handler in inspect.getmembers(importlib.import_module(sys.argv[2]), inspect.iscoroutinefunction)
     if not name.startswith("_")
 }
+
+
+async def handle(handler: str, job: unibus.IncomingJob, world: World) -> str:
+    result = await HANDLERS[handler](job, world)
+    for stop in range(1, int(job.headers.get("stops", 0)) + 1):
+        await job.wait_for_signal(f"go {stop}")
+        await job.step(f"stop {stop}", lambda: None)
+    return "ok" if result is None else result
 
 
 async def work(bus: unibus.Bus, service: str, room: str, handler: str, slots: str, parks_at_once: str) -> unibus.Service:
     queue = await bus.room(room)
     world = World(queue, Path(service))
-    options: dict[str, Any] = {"park_at_once": True} if parks_at_once == "true" else {}
-    return await queue.work(service, lambda job: HANDLERS[handler](job, world), concurrency=int(slots), **options)
+    return await queue.work(service, lambda job: handle(handler, job, world), concurrency=int(slots), park_at_once=parks_at_once == "true")
 
 
 async def main() -> None:

@@ -1,6 +1,7 @@
 """What the handlers of one service act on."""
 
 import asyncio
+import itertools
 from pathlib import Path
 
 import unibus
@@ -19,6 +20,10 @@ class World:
             effects.write(f"{effect}\n")
         return effect
 
+    def effects(self, job: unibus.IncomingJob) -> list[str]:
+        file = self.directory / f"{job.text}.effects"
+        return file.read_text().splitlines() if file.exists() else []
+
     def has_happened(self, job: unibus.IncomingJob, event: str) -> bool:
         return (self.directory / f"{job.text} {event}").exists()
 
@@ -29,6 +34,10 @@ class World:
         except FileExistsError:
             return False
         return True
+
+    def count(self, job: unibus.IncomingJob, event: str) -> int:
+        """Notes an event, and returns how often it has now happened to this job."""
+        return next(count for count in itertools.count(1) if self.is_first(job, f"{event} #{count}"))
 
     async def signal(self, job: unibus.IncomingJob, name: str) -> None:
         await (await self.queue.job(job.id)).signal(name)

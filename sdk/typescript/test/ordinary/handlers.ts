@@ -4,13 +4,9 @@ import { appendFileSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } fro
 import { readFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WorkerJob } from 'unibus';
-import { type Limit, limitOf, type World } from './world.js';
+import { type Limit, limitOf, range, type World } from './world.js';
 
 class BusyError extends Error {}
-
-function range(count: number): number[] {
-  return Array.from({ length: count }, (_, i) => i);
-}
 
 /** Runs a step that takes a while, and then has the effect of its name. */
 function act(job: WorkerJob, world: World, effect: string, ms = 0): Promise<string> {

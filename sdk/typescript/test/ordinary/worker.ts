@@ -1,18 +1,29 @@
-// The worker of OrdinaryHandlersIT, which also runs with released libraries. WorkerProcess.java describes its lines.
+// The worker of the judge, which also runs with released libraries. WorkerProcess.java describes its lines.
 import { createInterface } from 'node:readline';
-import { connect, type Service } from 'unibus';
-import * as exported from './handlers.js';
+import { connect, type Service, type WorkerJob } from 'unibus';
 import { World } from './world.js';
 
+type Handler = (job: WorkerJob, world: World) => Promise<string | undefined>;
+
+const [executable, module] = process.argv.slice(2);
+const exported: Record<string, Handler> = await import(`./${module}.js`);
 const handlers = new Map(Object.entries(exported).map(([name, handler]) => [name.toLowerCase(), handler]));
 const services = new Map<string, Service>();
-const bus = await connect({ executable: process.argv[2] });
+const bus = await connect({ executable });
+
+async function handle(name: string, job: WorkerJob, world: World): Promise<string> {
+  const result = await handlers.get(name)?.(job, world);
+  for (let stop = 1; stop <= Number(job.headers.stops ?? 0); stop++) {
+    await job.waitForSignal(`go ${stop}`);
+    await job.step(`stop ${stop}`, () => {});
+  }
+  return result ?? 'ok';
+}
 
 async function work(service: string, [room = '', name = '', slots, parksAtOnce]: string[]): Promise<Service> {
   const queue = await bus.room(room);
   const world = new World(queue, service);
-  const options = { concurrency: Number(slots), ...(parksAtOnce === 'true' && { parkAtOnce: true }) };
-  return queue.work(service, (job) => handlers.get(name)?.(job, world), options);
+  return queue.work(service, (job) => handle(name, job, world), { concurrency: Number(slots), parkAtOnce: parksAtOnce === 'true' });
 }
 
 console.log('ready', ...handlers.keys());

@@ -1,9 +1,13 @@
 // What the handlers of one service act on.
-import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Room, WorkerJob } from 'unibus';
 
 export type Limit = <T>(work: () => Promise<T>) => Promise<T>;
+
+export function range(count: number): number[] {
+  return Array.from({ length: count }, (_, i) => i);
+}
 
 /** Returns a function that lets so many pieces of work run at once, and the others in their order. */
 export function limitOf(places: number): Limit {
@@ -44,6 +48,11 @@ export class World {
     return effect;
   }
 
+  effects(job: WorkerJob): string[] {
+    const file = this.path(`${job.text}.effects`);
+    return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [];
+  }
+
   hasHappened(job: WorkerJob, event: string): boolean {
     return existsSync(this.path(`${job.text} ${event}`));
   }
@@ -53,6 +62,13 @@ export class World {
     if (this.hasHappened(job, event)) return false;
     writeFileSync(this.path(`${job.text} ${event}`), '');
     return true;
+  }
+
+  /** Notes an event, and returns how often it has now happened to this job. */
+  count(job: WorkerJob, event: string): number {
+    let count = 1;
+    while (!this.isFirst(job, `${event} #${count}`)) count++;
+    return count;
   }
 
   async signal(job: WorkerJob, name: string): Promise<void> {

@@ -1,25 +1,45 @@
 package io.unibus.ordinary;
 
-/** The reasons why a handler is wrong with some version. Those that remain are the known limits of this tree. */
+/** The reasons why a handler is not right with some version. */
 enum Cause {
-    WAIT_ENDS_RUN(false, "In 0.5.0, each wait ends the run at once, with its branches and all that it has not stored."),
-    NO_ORDER(false, "0.5.0 stores neither the winner of a race nor a time-out."),
-    ENDLESS_REFUSALS(false, "0.5.0 and 0.6.0 refuse the calls of an ended run at once and for ever."),
-    UNBOUNDED_HOLD(false, "0.6.0 holds a stored step for events that cannot come before it."),
-    SHARED_SLOT(false, "0.6.0 resumes a handler after another job has used its only slot."),
-    NEEDS_OPTION(true, "Since 0.6.0, a handler lives on while it waits, unless its service parks at once."),
-    FINAL_TIME_OUT(true, "Since 0.6.0, a native time-out that the handler has caught outlives its attempt."),
-    EARLIER_TIME_OUT(true, "Since 0.6.0, the time-out of a signal begins at once, and not after the step beside it."),
-    PAUSING_BRANCH(true, "Since 0.6.0, a replay holds a step while another branch pauses, which can fire its timer."),
-    LIMIT_OF_ALL_JOBS(true, "Since 0.6.0, a held step can occupy a limit that the steps of other jobs need."),
-    OPEN_TRANSACTION(
-            true, "A replay rolls back a transaction around a wait. 0.6.0 avoids it if the slot is free in time.");
+    FORGOTTEN_ERROR(State.CURED, "A replay does the work of a step again whose error the handler has caught."),
+    UNCHECKED_PATH(State.CURED, "A replay goes on when it takes another path."),
+    PAUSING_BRANCH(State.CURED, "A replay holds a step while another branch pauses, which can fire its timer."),
 
-    final boolean remains;
+    NEEDS_OPTION(State.REMAINS, "A handler lives on while it waits, unless its service parks at once."),
+    FINAL_TIME_OUT(State.REMAINS, "A native time-out that the handler has caught outlives its attempt."),
+    EARLIER_TIME_OUT(State.REMAINS, "The time-out of a signal begins at once, and not after the step beside it."),
+    LIMIT_OF_ALL_JOBS(State.REMAINS, "A held step can occupy a limit that the steps of other jobs need."),
+    OPEN_TRANSACTION(State.REMAINS, "A replay rolls back a transaction around a wait."),
+    SAME_NAME(State.REMAINS, "A replay sees the names of steps, and not what they mean."),
+
+    CHANGED_PATH(State.NEW, "A job stops if its replay takes another path."),
+    ALERT(State.NEW, "An error is final once a step has followed it, even if that step only sends an alert."),
+    LATE_RETHROW(State.NEW, "An error is final once a loop has gone on to its next step."),
+    ADDED_STEP(State.NEW, "A step before a stored one looks like another path."),
+    REMOVED_STEP(State.NEW, "A wait that does not follow its step looks like another path."),
+    UNSENT_ROWS(State.NEW, "A loop that leaves out its finished steps looks like another path."),
+    RANDOM_ORDER(State.NEW, "A limiter that admits another step first looks like another path."),
+    METHOD_OF_ERROR(State.NEW, "A stored error has the data of the objects in it, but not their methods.");
+
+    private enum State {
+        /** Only the last release has it. */
+        CURED,
+        REMAINS,
+        /** Only this tree has it, where it stops a job before a wrong effect. */
+        NEW
+    }
+
     final String reason;
 
-    Cause(boolean remains, String reason) {
-        this.remains = remains;
+    private final State state;
+
+    Cause(State state, String reason) {
+        this.state = state;
         this.reason = reason;
+    }
+
+    boolean affects(Version version) {
+        return state != (version == Version.RELEASE ? State.NEW : State.CURED);
     }
 }

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** One line of {@link Expectations}: how a handler is run, and what each of its jobs must give. */
+/** One line of {@link Expectations} or {@link NaturalExpectations}: how a handler is run, and what each of its jobs must give. */
 final class Expectation {
     final String handler;
     final List<String> effects = new ArrayList<>();
@@ -16,10 +16,12 @@ final class Expectation {
     int slots = 16;
     boolean parksAtOnce;
     boolean blocksWorker;
+    boolean fails;
+    boolean isRetriedByHand;
     String result = "ok";
     int leastAttempts = 1;
     int mostAttempts = 1;
-    String errorWords = "";
+    List<String> errorWords = List.of();
 
     private final List<Difference> differences = new ArrayList<>();
     private List<Language> languages = List.of(Language.values());
@@ -44,7 +46,6 @@ final class Expectation {
         return this;
     }
 
-    /** Sets the option, except in the releases before 0.7.0, which lack it. */
     Expectation parkAtOnce() {
         parksAtOnce = true;
         return this;
@@ -67,6 +68,18 @@ final class Expectation {
         return this;
     }
 
+    /** Says that the handler ends with an error after its effects, also in one uninterrupted run. */
+    Expectation fails() {
+        fails = true;
+        return this;
+    }
+
+    /** Lets the submitter retry a failed job once. */
+    Expectation retriedByHand() {
+        isRetriedByHand = true;
+        return this;
+    }
+
     Expectation effects(String... names) {
         effects.addAll(List.of(names));
         return this;
@@ -85,9 +98,9 @@ final class Expectation {
         return this;
     }
 
-    /** Sets words that the error of a job must have if it fails in this tree. */
-    Expectation errorNames(String words) {
-        errorWords = words;
+    /** Sets words that the error of a job must have if it fails or is stuck in this tree. */
+    Expectation errorNames(String... words) {
+        errorWords = List.of(words);
         return this;
     }
 
@@ -117,10 +130,8 @@ final class Expectation {
         return timeLimit.map(request::timeLimit).orElse(request);
     }
 
-    /** Returns the first difference that is listed for a setup. */
-    Optional<Difference> difference(Setup setup) {
-        return differences.stream()
-                .filter(known -> known.setups().contains(setup))
-                .findFirst();
+    /** Returns the differences that may show in a setup. */
+    List<Difference> differences(Setup setup) {
+        return differences.stream().filter(known -> setup.admits(known.cause())).toList();
     }
 }

@@ -57,7 +57,7 @@ final class HandlerParker {
             throws IOException, InterruptedException {
         List<Expectation> lines = Expectations.ALL.stream()
                 .filter(line ->
-                        line.existsIn(language) && line.difference(Setup.NOW).isEmpty())
+                        line.existsIn(language) && line.differences(Setup.NOW).isEmpty())
                 .toList();
         List<ParkedService> services = new ArrayList<>();
         for (int first = 0; first < lines.size(); first += SERVICES_PER_QUEUE) {

@@ -33,7 +33,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Handlers as their users would write them, with the API of 0.5.0. {@link Expectations} says what each must give.
+ * Handlers as their users would write them. {@link Expectations} says what each must give.
  *
  * <p>Each waits once for the signal {@code go}, which comes when all jobs of its service have parked.
  */
@@ -353,7 +353,7 @@ final class JavaHandlers {
             world.signal(job, "confirmed");
             return "sent";
         }));
-        Thread.sleep(1000); // with 0.5.0, the step must begin before the wait
+        Thread.sleep(1000); // the step begins before the wait
         Optional<JobSignal> confirmation =
                 job.waitForSignal(SignalWait.named("confirmed").timeout(Duration.ofSeconds(2)));
         upload.get();

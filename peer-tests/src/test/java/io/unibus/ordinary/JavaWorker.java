@@ -20,33 +20,35 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The program that runs {@link JavaHandlers}, also with the jar of a release. {@link WorkerProcess} describes its lines. */
+/** The program that runs the handlers of the class that its argument names, also with the jar of a release. {@link WorkerProcess} describes its lines. */
 final class JavaWorker {
-    private static final Map<String, Method> HANDLERS = Stream.of(JavaHandlers.class.getDeclaredMethods())
-            .filter(method -> !Modifier.isPrivate(method.getModifiers()) && !method.isSynthetic())
-            .collect(Collectors.toMap(method -> method.getName().toLowerCase(Locale.ROOT), method -> method));
-
     private JavaWorker() {}
 
     public static void main(String[] arguments) {
         try {
-            obey();
-        } catch (IOException | RuntimeException | LinkageError e) {
+            obey(handlersOf(Class.forName(arguments[0])));
+        } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError e) {
             System.getLogger("worker").log(System.Logger.Level.ERROR, "the worker has failed", e);
         }
         System.exit(0); // the pools of the handlers would keep the process alive
     }
 
-    private static void obey() throws IOException {
+    private static Map<String, Method> handlersOf(Class<?> type) {
+        return Stream.of(type.getDeclaredMethods())
+                .filter(method -> !Modifier.isPrivate(method.getModifiers()) && !method.isSynthetic())
+                .collect(Collectors.toMap(method -> method.getName().toLowerCase(Locale.ROOT), method -> method));
+    }
+
+    private static void obey(Map<String, Method> handlers) throws IOException {
         Map<String, ServiceHandle> services = new HashMap<>();
         BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         try (UnibusClient client = UnibusClient.builder().stateless().connect()) {
-            System.out.println("ready " + String.join(" ", HANDLERS.keySet()));
+            System.out.println("ready " + String.join(" ", handlers.keySet()));
             for (String line = input.readLine(); line != null; line = input.readLine()) {
                 String[] words = line.split(" ", -1);
                 if (words[0].equals("work")) {
-                    ServiceOffer offer = offer(words[1], Integer.parseInt(words[4]), Boolean.parseBoolean(words[5]));
-                    services.put(words[1], work(client.room(words[2]).jobs(), offer, HANDLERS.get(words[3])));
+                    ServiceOffer offer = ServiceOffer.named(words[1]).concurrency(Integer.parseInt(words[4])).parkAtOnce(Boolean.parseBoolean(words[5]));
+                    services.put(words[1], work(client.room(words[2]).jobs(), offer, handlers.get(words[3])));
                 } else {
                     services.remove(words[1]).close();
                 }
@@ -55,19 +57,21 @@ final class JavaWorker {
         }
     }
 
-    private static ServiceOffer offer(String service, int slots, boolean parksAtOnce) {
-        ServiceOffer offer = ServiceOffer.named(service).concurrency(slots);
-        return parksAtOnce ? offer.parkAtOnce(true) : offer; // the jars before 0.7.0 lack this method
-    }
-
     private static ServiceHandle work(JobQueue queue, ServiceOffer offer, Method handler) {
         World world = new World(queue, Path.of(offer.name()));
-        return queue.work(offer, job -> job.reply(call(handler, job, world)));
+        return queue.work(offer, job -> {
+            String result = call(handler, job, world);
+            for (int stop = 1; stop <= Integer.parseInt(job.headers().getOrDefault("stops", "0")); stop++) {
+                job.waitForSignal("go " + stop);
+                job.voidStep("stop " + stop, () -> {});
+            }
+            job.reply(result);
+        });
     }
 
     private static String call(Method handler, IncomingJob job, World world) throws Exception {
         try {
-            return (String) handler.invoke(null, job, world);
+            return handler.invoke(null, job, world) instanceof String result ? result : "ok";
         } catch (InvocationTargetException e) {
             if (e.getCause() instanceof Error error) {
                 throw error;

@@ -104,7 +104,7 @@ final class LargeStepWorkersIT {
     }
 
     private Path release() throws IOException, InterruptedException {
-        return WorkerTrees.release(Version.RELEASE_0_7.commit().orElseThrow(), directory);
+        return WorkerTrees.release(Version.RELEASE.commit().orElseThrow(), directory);
     }
 
     private Optional<Path> sharedGateway() throws IOException {

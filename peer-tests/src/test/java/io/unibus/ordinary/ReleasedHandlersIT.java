@@ -84,15 +84,14 @@ final class ReleasedHandlersIT {
             assertThat(job.await(HangLimit.DURATION).text())
                     .as("a result of %s", service.name())
                     .isEqualTo(service.result().replace("#", String.valueOf(number)));
-            Path effects = worlds().resolve(service.name()).resolve(number + ".effects");
-            assertThat(Files.exists(effects) ? Files.readAllLines(effects) : List.<String>of())
-                    .as("the effects in %s", effects)
+            assertThat(World.effects(worlds().resolve(service.name()), String.valueOf(number)))
+                    .as("the effects of job %d of %s", number, service.name())
                     .containsExactlyInAnyOrderElementsOf(service.effects());
             assertThat(job.details().info().attempts())
                     .as("the attempts of %s", service.name())
                     .isBetween(service.leastAttempts(), service.mostAttempts());
         }
-        assertThat(worker.lostPatience(service.name(), service.jobs())).isEmpty();
+        assertThat(worker.stalls(service.name(), service.jobs())).isEmpty();
     }
 
     private WorkerProcess startWorker(Language language, ReleaseFixture fixture, TestNode node)
@@ -102,12 +101,12 @@ final class ReleasedHandlersIT {
         List<String> command = switch (language) {
             case JAVA -> {
                 compileJava(classes);
-                yield List.of(WorkerTrees.writeScript(directory.resolve("worker"), JavaWorker.class.getName()));
+                yield List.of(WorkerTrees.writeScript(directory.resolve("worker"), JavaWorker.class.getName()), JavaHandlers.class.getName());
             }
-            case PYTHON -> List.of("python3", "-B", "../python/worker.py", gateway);
+            case PYTHON -> List.of("python3", "-B", "../python/worker.py", gateway, "handlers");
             case TYPESCRIPT -> {
                 WorkerTrees.compileTypeScript(THIS_TREE, directory);
-                yield List.of("node", "../typescript/worker.js", gateway);
+                yield List.of("node", "../typescript/worker.js", gateway, "handlers");
             }
         };
         ProcessBuilder process = WorkerTrees.processOf(command, THIS_TREE).directory(worlds().toFile());

@@ -1,25 +1,41 @@
 package io.unibus.ordinary;
 
-import static io.unibus.ordinary.Version.RELEASE_0_5;
-import static io.unibus.ordinary.Version.RELEASE_0_6;
-import static io.unibus.ordinary.Version.RELEASE_0_7;
+import static io.unibus.ordinary.Version.RELEASE;
 import static io.unibus.ordinary.Version.THIS_TREE;
 
-/** The version of the worker that begins the jobs, and of the one that finishes them after they have parked. */
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The versions of the workers that have the jobs in turn. The next one takes over while the jobs wait. */
 enum Setup {
-    ON_0_7("0.7.0", RELEASE_0_7, RELEASE_0_7),
-    NOW("now", THIS_TREE, THIS_TREE),
-    FROM_0_5("0.5.0, then now", RELEASE_0_5, THIS_TREE),
-    FROM_0_6("0.6.0, then now", RELEASE_0_6, THIS_TREE),
-    FROM_0_7("0.7.0, then now", RELEASE_0_7, THIS_TREE);
+    RELEASED(RELEASE),
+    NOW(THIS_TREE),
+    UPGRADED(RELEASE, THIS_TREE),
+    UPGRADED_TWICE(RELEASE, THIS_TREE, RELEASE, THIS_TREE),
+    BACK_AND_FORTH(THIS_TREE, RELEASE, THIS_TREE);
 
-    final String title;
-    final Version first;
-    final Version last;
+    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    final List<Version> turns;
 
-    Setup(String title, Version first, Version last) {
-        this.title = title;
-        this.first = first;
-        this.last = last;
+    Setup(Version... turns) {
+        this.turns = List.of(turns);
+    }
+
+    String title() {
+        return turns.stream().map(version -> version.title).collect(Collectors.joining(" > "));
+    }
+
+    boolean isMixed() {
+        return turns.size() > 1;
+    }
+
+    /** Returns how often a worker lets a job wait after its handler has returned. The handler itself waits for only one change of workers. */
+    int stops() {
+        return Math.max(0, turns.size() - 2);
+    }
+
+    /** Returns whether a cause may show. A job that waits since the release must not suffer from one that only this tree has. */
+    boolean admits(Cause cause) {
+        return cause.affects(turns.get(0)) || (cause.affects(RELEASE) && turns.contains(RELEASE));
     }
 }

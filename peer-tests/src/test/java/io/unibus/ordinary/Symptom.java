@@ -2,16 +2,23 @@ package io.unibus.ordinary;
 
 /** The ways in which jobs can differ from what their handler must give. */
 enum Symptom {
-    /** A hold of 0.6.0 has run out of patience. */
-    STALLS,
-    /** A hold under today's rules has run out of patience. */
-    STALLS_NOW,
+    /** A replay has waited in vain for an event of its past. */
+    STALLS(Grade.RIGHT),
+    ATTEMPTS(Grade.RIGHT),
+    FAILS(Grade.LOUD),
+    /** A replay has diverged for good. */
+    STUCK(Grade.LOUD),
+    /** A job has failed or is stuck in this tree, and its error lacks the expected words. */
+    UNCLEAR_ERROR(Grade.LOUD),
     /** A job waits for a signal that cannot come, or has not got on within the limit for hangs. */
-    HANGS,
-    FAILS,
-    /** A job has failed in this tree, and its error lacks the expected words. */
-    UNCLEAR_ERROR,
-    RESULT,
-    EFFECTS,
-    ATTEMPTS
+    HANGS(Grade.WRONG),
+    RESULT(Grade.WRONG),
+    /** A job has an effect too many, or has reached its end without one. */
+    EFFECTS(Grade.WRONG);
+
+    final Grade grade;
+
+    Symptom(Grade grade) {
+        this.grade = grade;
+    }
 }

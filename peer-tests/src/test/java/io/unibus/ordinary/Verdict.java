@@ -1,45 +1,60 @@
 package io.unibus.ordinary;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The symptoms of one handler in one setup, and their comparison with {@link Expectations}. */
+/** The symptoms of one handler in one setup, and their comparison with its {@link Expectation}. */
 final class Verdict {
     final Expectation expectation;
     final Setup setup;
 
-    private final Optional<Difference> known;
+    private final List<Difference> known;
     private final Map<Symptom, List<String>> findings = new EnumMap<>(Symptom.class);
 
     Verdict(Expectation expectation, Setup setup) {
         this.expectation = expectation;
         this.setup = setup;
-        this.known = expectation.difference(setup);
+        this.known = expectation.differences(setup);
     }
 
     void add(Symptom symptom, String finding) {
         findings.computeIfAbsent(symptom, absent -> new ArrayList<>()).add(finding);
     }
 
-    private boolean allows(Symptom symptom) {
-        return known.filter(difference -> difference.symptoms().contains(symptom))
-                .isPresent();
+    boolean has(Symptom symptom) {
+        return findings.containsKey(symptom);
+    }
+
+    Grade grade() {
+        return findings.keySet().stream()
+                .map(symptom -> symptom.grade)
+                .max(Comparator.naturalOrder())
+                .orElse(Grade.RIGHT);
     }
 
     boolean isAsExpected() {
-        return findings.isEmpty()
-                ? known.filter(Difference::isCertain).isEmpty()
-                : findings.keySet().stream().allMatch(this::allows);
+        boolean lacksCertainOne = !setup.isMixed()
+                && known.stream().anyMatch(difference -> difference.isCertain() && !shows(difference));
+        return !lacksCertainOne && findings.keySet().stream().allMatch(this::allows);
     }
 
-    /** Returns the known cause of what the jobs have shown. */
-    Optional<Cause> cause() {
-        return known.filter(difference -> !findings.isEmpty() && isAsExpected()).map(Difference::cause);
+    private boolean allows(Symptom symptom) {
+        return known.stream().anyMatch(difference -> difference.symptoms().contains(symptom));
+    }
+
+    private boolean shows(Difference difference) {
+        return difference.symptoms().stream().anyMatch(this::has);
+    }
+
+    /** Returns the known causes of what the jobs have shown. */
+    Stream<Cause> causes() {
+        return known.stream().filter(this::shows).map(Difference::cause);
     }
 
     /** Returns the symptoms, each with the number of its jobs or holds. */
@@ -52,16 +67,20 @@ final class Verdict {
     }
 
     String describe() {
-        String expected = known.map(difference -> difference.symptoms() + " for " + difference.cause())
-                .orElse("no symptom");
+        List<String> expected = known.stream()
+                .map(difference -> difference.symptoms() + " for " + difference.cause())
+                .toList();
+        String head = "%s (%s): %s, expected %s"
+                .formatted(
+                        expectation.title(),
+                        setup.title(),
+                        summary(),
+                        expected.isEmpty() ? "no symptom" : String.join(" and ", expected));
         return findings.values().stream()
                 .flatMap(List::stream)
                 .distinct()
                 .limit(5)
                 .map(finding -> "\n    " + finding)
-                .collect(Collectors.joining(
-                        "",
-                        "%s (%s): %s, expected %s".formatted(expectation.title(), setup.title, summary(), expected),
-                        ""));
+                .collect(Collectors.joining("", head, ""));
     }
 }

@@ -10,26 +10,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Starts workers as the user {@code worker}, with the library and the gateway of one version. */
+/** Starts the workers of some handlers as the user {@code worker}, with the library and the gateway of one version. */
 final class WorkerLauncher {
     private final TestBus bus;
-    private final Path directory;
+    private final HandlerSet handlers;
 
-    WorkerLauncher(TestBus bus, Path directory) {
+    WorkerLauncher(TestBus bus, HandlerSet handlers) {
         this.bus = bus;
-        this.directory = directory;
+        this.handlers = handlers;
     }
 
-    WorkerProcess start(Language language, Version version) throws IOException, InterruptedException {
+    /** Starts a worker in the directory of its worlds. */
+    WorkerProcess start(Language language, Version version, Path directory) throws IOException, InterruptedException {
         Path home = Files.createDirectory(directory.resolve(version.name()));
         boolean isRelease = version.commit().isPresent();
         Path tree = isRelease ? WorkerTrees.release(version.commit().orElseThrow(), directory) : THIS_TREE;
         String gateway = isRelease ? tree + "/bin/unibus" : WorkerTrees.writeLauncher(home);
         List<String> command = switch (language) {
-            case JAVA -> List.of(WorkerTrees.writeScript(home.resolve("worker"), JavaWorker.class.getName()));
-            case PYTHON -> List.of("python3", "-B", THIS_TREE + "/sdk/python/tests/ordinary/worker.py", gateway);
+            case JAVA ->
+                List.of(
+                        WorkerTrees.writeScript(home.resolve("worker"), JavaWorker.class.getName()),
+                        handlers.javaClass().getName());
+            case PYTHON ->
+                List.of("python3", "-B", THIS_TREE + "/sdk/python/tests/ordinary/worker.py", gateway, handlers.module());
             case TYPESCRIPT ->
-                List.of("node", WorkerTrees.compileTypeScript(tree, home) + "/ordinary/worker.js", gateway);
+                List.of(
+                        "node",
+                        WorkerTrees.compileTypeScript(tree, home) + "/ordinary/worker.js",
+                        gateway,
+                        handlers.module());
         };
         ProcessBuilder process = WorkerTrees.processOf(command, bus, tree).directory(directory.toFile());
         if (isRelease) {

@@ -20,6 +20,9 @@ import java.util.concurrent.TimeUnit;
  * <p>It first writes {@code ready} and the names of its handlers, in lower case and without underscores. It then reads the lines
  * {@code work SERVICE ROOM HANDLER SLOTS PARKS_AT_ONCE} and {@code stop SERVICE}, and answers each with {@code did} and its first two words.
  * The files of a service are in the directory of that name.
+ *
+ * <p>A handler that returns nothing gives the result {@code ok}. If a job has the header {@code stops}, the worker then waits for so many
+ * signals {@code go 1}, {@code go 2} and so on, and runs an empty step after each.
  */
 final class WorkerProcess implements AutoCloseable {
     private final Process process;
@@ -55,16 +58,16 @@ final class WorkerProcess implements AutoCloseable {
 
     void work(String service, String room, String handler, int slots, boolean parksAtOnce) {
         input.println("work %s %s %s %d %b".formatted(service, room, handler, slots, parksAtOnce));
-        await("did work " + service);
+        awaitOnce("did work " + service);
     }
 
     void stop(String service) {
         input.println("stop " + service);
-        await("did stop " + service);
+        awaitOnce("did stop " + service);
     }
 
-    /** Returns the warnings of holds that have run out of patience. Java's name the job, and the others the service. */
-    List<String> lostPatience(String service, List<String> jobs) throws IOException {
+    /** Returns the warnings of replays that have waited in vain. Java's name the job, and the others the service. */
+    List<String> stalls(String service, List<String> jobs) throws IOException {
         return new String(Files.readAllBytes(log), UTF_8)
                 .lines()
                 .filter(line -> line.contains(language.lostPatience))
@@ -75,6 +78,11 @@ final class WorkerProcess implements AutoCloseable {
 
     private CompletableFuture<String> reply(String start) {
         return replies.computeIfAbsent(start, absent -> new CompletableFuture<>());
+    }
+
+    private void awaitOnce(String line) {
+        await(line);
+        replies.remove(line);
     }
 
     private String await(String start) {

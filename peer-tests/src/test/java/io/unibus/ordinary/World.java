@@ -8,6 +8,7 @@ import io.unibus.client.job.JobQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -33,6 +34,16 @@ final class World {
         return effect;
     }
 
+    List<String> effects(IncomingJob job) throws IOException {
+        return effects(directory, job.text());
+    }
+
+    /** Returns the effects of the job with a text, in the directory of a world. */
+    static List<String> effects(Path directory, String text) throws IOException {
+        Path file = directory.resolve(text + ".effects");
+        return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    }
+
     boolean hasHappened(IncomingJob job, String event) {
         return Files.exists(path(job.text() + " " + event));
     }
@@ -40,6 +51,15 @@ final class World {
     /** Notes an event, and returns whether it is new to this job. */
     boolean isFirst(IncomingJob job, String event) throws IOException {
         return path(job.text() + " " + event).toFile().createNewFile();
+    }
+
+    /** Notes an event, and returns how often it has now happened to this job. */
+    int count(IncomingJob job, String event) throws IOException {
+        int count = 1;
+        while (!isFirst(job, event + " #" + count)) {
+            count++;
+        }
+        return count;
     }
 
     void signal(IncomingJob job, String name) {
