@@ -337,7 +337,7 @@ async def parallel_undo(job: IncomingJob, world: World) -> None:
 
 async def alert_and_rethrow(job: IncomingJob, world: World, **options: Any) -> None:
     try:
-        await _act(job, world, "upload", outages=1)
+        await _act(job, world, "upload", outages=2)
     except ConnectionError:
         await _act(job, world, "alert", **options)
         raise

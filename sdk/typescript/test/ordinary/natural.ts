@@ -277,7 +277,7 @@ export async function parallelUndo(job: WorkerJob, world: World): Promise<void> 
 
 export async function alertAndRethrow(job: WorkerJob, world: World, options?: StepOptions): Promise<void> {
   try {
-    await act(job, world, 'upload', { outages: 1 });
+    await act(job, world, 'upload', { outages: 2 });
   } catch (error) {
     await act(job, world, 'alert', {}, options);
     throw error;

@@ -4,6 +4,7 @@ package io.unibus.ordinary;
 enum Cause {
     FORGOTTEN_ERROR(State.CURED, "A replay does the work of a step again whose error the handler has caught."),
     UNCHECKED_PATH(State.CURED, "A replay goes on when it takes another path."),
+    FAILED_TIME_OUT(State.CURED, "A native time-out outlives its attempt, although all later steps have failed."),
     PAUSING_BRANCH(State.CURED, "A replay holds a step while another branch pauses, which can fire its timer."),
 
     NEEDS_OPTION(State.REMAINS, "A handler lives on while it waits, unless its service parks at once."),
@@ -11,6 +12,7 @@ enum Cause {
     EARLIER_TIME_OUT(State.REMAINS, "The time-out of a signal begins at once, and not after the step beside it."),
     LIMIT_OF_ALL_JOBS(State.REMAINS, "A held step can occupy a limit that the steps of other jobs need."),
     OPEN_TRANSACTION(State.REMAINS, "A replay rolls back a transaction around a wait."),
+    SPEED_OF_REPLAY(State.REMAINS, "A timer can decide otherwise in a replay, which this tree then repeats at its first pace."),
     SAME_NAME(State.REMAINS, "A replay sees the names of steps, and not what they mean."),
 
     CHANGED_PATH(State.NEW, "A job stops if its replay takes another path."),

@@ -16,6 +16,7 @@ final class Expectation {
     int slots = 16;
     boolean parksAtOnce;
     boolean blocksWorker;
+    boolean leavesWaitOpen;
     boolean fails;
     boolean isRetriedByHand;
     String result = "ok";
@@ -54,6 +55,12 @@ final class Expectation {
     /** Starts its trials only when the earlier ones have ended, whose timers it would delay. */
     Expectation blocksWorker() {
         blocksWorker = true;
+        return this;
+    }
+
+    /** Gives its jobs no {@linkplain Setup#stops stops}, since a parked job would show the signal of that wait in their place. */
+    Expectation leavesWaitOpen() {
+        leavesWaitOpen = true;
         return this;
     }
 
@@ -132,6 +139,6 @@ final class Expectation {
 
     /** Returns the differences that may show in a setup. */
     List<Difference> differences(Setup setup) {
-        return differences.stream().filter(known -> setup.admits(known.cause())).toList();
+        return differences.stream().filter(known -> known.mayShowIn(setup)).toList();
     }
 }

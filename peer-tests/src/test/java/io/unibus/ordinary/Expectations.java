@@ -1,6 +1,11 @@
 package io.unibus.ordinary;
 
 import static io.unibus.ordinary.Cause.ALERT;
+import static io.unibus.ordinary.Cause.FAILED_TIME_OUT;
+import static io.unibus.ordinary.Cause.RANDOM_ORDER;
+import static io.unibus.ordinary.Cause.FORGOTTEN_ERROR;
+import static io.unibus.ordinary.Cause.SPEED_OF_REPLAY;
+import static io.unibus.ordinary.Difference.ifReplayed;
 import static io.unibus.ordinary.Cause.UNSENT_ROWS;
 import static io.unibus.ordinary.Symptom.STUCK;
 import static io.unibus.ordinary.Cause.EARLIER_TIME_OUT;
@@ -18,7 +23,7 @@ import static io.unibus.ordinary.Language.TYPESCRIPT;
 import static io.unibus.ordinary.Symptom.EFFECTS;
 import static io.unibus.ordinary.Symptom.FAILS;
 import static io.unibus.ordinary.Symptom.RESULT;
-import static io.unibus.ordinary.Symptom.STALLS;
+import static io.unibus.ordinary.Symptom.PACED;
 
 import java.util.List;
 
@@ -26,10 +31,11 @@ import java.util.List;
  * The table of the ordinary handlers, with what each must give and its known differences.
  *
  * <p>Unless a line says otherwise, two jobs share 16 slots. Each is done in its first attempt, with the result {@code ok} and no effect, and
- * no replay waits in vain.
+ * no replay needs to be paced.
  */
 final class Expectations {
     private static final Difference CROWDED = always(NEEDS_OPTION, FAILS);
+    private static final Difference PAYS_TWICE = ifReplayed(FORGOTTEN_ERROR, EFFECTS);
 
     /** The lines start in this order. The first has no timer, and warms the workers up. */
     static final List<Expectation> ALL = List.of(
@@ -48,7 +54,7 @@ final class Expectations {
             handler("jitteredBatch")
                     .onlyIn(TYPESCRIPT)
                     .effects(4, "call")
-                    .attempts(2, 2),
+                    .attempts(2, 2).but(sometimes(RANDOM_ORDER, PACED)),
             handler("jitteredReceipt")
                     .onlyIn(TYPESCRIPT)
                     .effects("card", "receipt", "upload")
@@ -61,11 +67,11 @@ final class Expectations {
                     .errorNames("final", "independent").but(always(ALERT, FAILS)),
             handler("pauseBesideTimer")
                     .effects("prepare", "card", "remind")
-                    .but(sometimes(PAUSING_BRANCH, EFFECTS, FAILS)),
+                    .but(sometimes(PAUSING_BRANCH, EFFECTS, FAILS)).but(sometimes(SPEED_OF_REPLAY, PACED)),
             handler("sharedLimit")
                     .onlyIn(TYPESCRIPT)
                     .effects(12, "call")
-                    .but(sometimes(LIMIT_OF_ALL_JOBS, STALLS)),
+                    .but(sometimes(LIMIT_OF_ALL_JOBS, PACED)),
 
             // What a handler holds while it waits
             handler("scratchFile")
@@ -90,7 +96,8 @@ final class Expectations {
                     .but(always(OPEN_TRANSACTION, RESULT)),
 
             // Time-outs that the handler catches
-            handler("caughtTimeOuts")
+            handler("caughtTimeOuts").onlyIn(TYPESCRIPT).effects(2, "shop").attempts(2, 2).errorNames("shop").but(always(FAILED_TIME_OUT, FAILS)),
+            handler("caughtTimeOuts").onlyIn(JAVA, PYTHON)
                     .effects(2, "shop")
                     .attempts(2, 2)
                     .errorNames("shop")
@@ -107,7 +114,7 @@ final class Expectations {
                     .backlog(2, 1)
                     .effects("invoice", "ship")
                     .attempts(2, 2),
-            handler("fallbackThenSleep").backlog(2, 1).effects("invoice"),
+            handler("fallbackThenSleep").backlog(2, 1).effects("invoice").but(PAYS_TWICE),
 
             // Code that lives beside a wait
             handler("mailAfterPause").backlog(3, 1).effects("mail"),
@@ -118,7 +125,7 @@ final class Expectations {
             handler("declinedBesideSleep")
                     .onlyIn(PYTHON, TYPESCRIPT)
                     .backlog(2, 1)
-                    .effects("invoice"),
+                    .effects("invoice").but(PAYS_TWICE),
             handler("mailAfterQuery")
                     .onlyIn(TYPESCRIPT)
                     .backlog(3, 1)
@@ -131,7 +138,7 @@ final class Expectations {
                     .onlyIn(TYPESCRIPT)
                     .backlog(3, 1)
                     .effects("mail"),
-            handler("queryUntilStopped").onlyIn(TYPESCRIPT).backlog(3, 1).effects("work"),
+            handler("queryUntilStopped").onlyIn(TYPESCRIPT).leavesWaitOpen().backlog(3, 1).effects("work"),
             handler("errorAfterRace")
                     .onlyIn(TYPESCRIPT)
                     .backlog(3, 1)

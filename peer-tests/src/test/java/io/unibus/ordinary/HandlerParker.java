@@ -42,7 +42,7 @@ final class HandlerParker {
         Language language = Language.valueOf(arguments[0]);
         ProcessBuilder command = new ProcessBuilder(List.of(arguments).subList(2, arguments.length));
         try (UnibusClient client = UnibusClient.builder().stateless().connect();
-                WorkerProcess worker = WorkerProcess.start(command, language, Path.of(arguments[1]))) {
+                WorkerProcess worker = WorkerProcess.start(command, Path.of(arguments[1]))) {
             for (ParkedService service : startAll(language, client, worker)) {
                 for (String job : service.jobs()) {
                     awaitParked(client.room(service.room()).jobs().find(job).orElseThrow());

@@ -397,7 +397,7 @@ final class JavaNaturalHandlers {
 
     private static void uploadOrAlert(IncomingJob job, World world, Steps alerts) throws Exception {
         try {
-            failOnce(job, world, "upload");
+            job.step("upload", flaky(job, world, "upload", 2));
         } catch (ConnectException e) {
             alerts.run("alert", () -> world.record(job, "alert"));
             throw e;

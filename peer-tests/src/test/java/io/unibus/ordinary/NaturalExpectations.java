@@ -3,6 +3,7 @@ package io.unibus.ordinary;
 import static io.unibus.ordinary.Cause.ADDED_STEP;
 import static io.unibus.ordinary.Cause.ALERT;
 import static io.unibus.ordinary.Cause.CHANGED_PATH;
+import static io.unibus.ordinary.Cause.SPEED_OF_REPLAY;
 import static io.unibus.ordinary.Cause.FORGOTTEN_ERROR;
 import static io.unibus.ordinary.Cause.LATE_RETHROW;
 import static io.unibus.ordinary.Cause.METHOD_OF_ERROR;
@@ -18,7 +19,7 @@ import static io.unibus.ordinary.Language.PYTHON;
 import static io.unibus.ordinary.Symptom.EFFECTS;
 import static io.unibus.ordinary.Symptom.FAILS;
 import static io.unibus.ordinary.Symptom.RESULT;
-import static io.unibus.ordinary.Symptom.STALLS;
+import static io.unibus.ordinary.Symptom.PACED;
 import static io.unibus.ordinary.Symptom.STUCK;
 
 import java.util.List;
@@ -41,7 +42,7 @@ final class NaturalExpectations {
             handler("retryLoop").effects("call", "ship"),
 
             // Paths that change between runs
-            handler("timerThenRead").effects("refund").but(sometimes(UNCHECKED_PATH, EFFECTS, STALLS)),
+            handler("timerThenRead").effects("refund").but(sometimes(UNCHECKED_PATH, EFFECTS)).but(sometimes(SPEED_OF_REPLAY, PACED)),
             handler("clockChooses")
                     .effects("express")
                     .errorNames("express", "standard")
@@ -71,7 +72,7 @@ final class NaturalExpectations {
                     .errorNames("mail 0", "independent")
                     .but(always(UNSENT_ROWS, STUCK)),
             handler("unsentIndependent").effects(4, "mail"),
-            handler("shuffledLimit").effects(20, "call").but(sometimes(RANDOM_ORDER, STUCK, STALLS)),
+            handler("shuffledLimit").effects(20, "call").but(sometimes(RANDOM_ORDER, STUCK)),
             handler("shuffledLimitInside").effects(20, "call"),
 
             // Fallbacks

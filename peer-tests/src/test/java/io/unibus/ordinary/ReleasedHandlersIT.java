@@ -91,7 +91,7 @@ final class ReleasedHandlersIT {
                     .as("the attempts of %s", service.name())
                     .isBetween(service.leastAttempts(), service.mostAttempts());
         }
-        assertThat(worker.stalls(service.name(), service.jobs())).isEmpty();
+        assertThat(worker.pacedReplays(service.name(), service.jobs())).isEmpty();
     }
 
     private WorkerProcess startWorker(Language language, ReleaseFixture fixture, TestNode node)
@@ -113,7 +113,7 @@ final class ReleasedHandlersIT {
         process.environment().put("UNIBUS_URL", node.http().toString());
         process.environment().put("UNIBUS_IDENTITY", fixture.seed("alice").toString());
         process.environment().merge("CLASSPATH", classes + File.pathSeparator, (others, first) -> first + others);
-        return WorkerProcess.start(process, language, directory.resolve("worker.log"));
+        return WorkerProcess.start(process, directory.resolve("worker.log"));
     }
 
     private void compileJava(Path classes) throws IOException {

@@ -2,8 +2,8 @@ package io.unibus.ordinary;
 
 /** The ways in which jobs can differ from what their handler must give. */
 enum Symptom {
-    /** A replay has waited in vain for an event of its past. */
-    STALLS(Grade.RIGHT),
+    /** A replay in this tree has diverged, and was repeated at the pace of its first run. */
+    PACED(Grade.RIGHT),
     ATTEMPTS(Grade.RIGHT),
     FAILS(Grade.LOUD),
     /** A replay has diverged for good. */

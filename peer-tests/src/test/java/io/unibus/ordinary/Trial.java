@@ -66,7 +66,8 @@ final class Trial {
     }
 
     private JobRequest request(int number) {
-        JobRequest request = expectation.request(service, number).header("stops", String.valueOf(setup.stops()));
+        int stops = expectation.leavesWaitOpen ? 0 : setup.stops();
+        JobRequest request = expectation.request(service, number).header("stops", String.valueOf(stops));
         return changesWorkersInDelays() ? request.backoff(LONG_BACKOFF) : request;
     }
 
@@ -173,8 +174,8 @@ final class Trial {
     private void judge(List<JobDetails> ends) throws IOException {
         if (setup.turns.contains(Version.THIS_TREE)) {
             workers.get(Version.THIS_TREE)
-                    .stalls(service, jobs.stream().map(JobHandle::id).toList())
-                    .forEach(warning -> verdict.add(Symptom.STALLS, warning));
+                    .pacedReplays(service, jobs.stream().map(JobHandle::id).toList())
+                    .forEach(warning -> verdict.add(Symptom.PACED, warning));
         }
         for (int number = 0; number < jobs.size(); number++) {
             JobDetails job = ends.get(number);
@@ -207,7 +208,8 @@ final class Trial {
             verdict.add(Symptom.RESULT, "job " + number + " has the result " + result);
         }
         int attempts = job.info().attempts();
-        if (attempts < expectation.leastAttempts || attempts > expectation.mostAttempts) {
+        int most = expectation.mostAttempts * (expectation.isRetriedByHand ? 2 : 1);
+        if (attempts < expectation.leastAttempts || attempts > most) {
             verdict.add(Symptom.ATTEMPTS, "job " + number + " took " + attempts + " attempts: " + errorsOf(job));
         }
     }

@@ -39,13 +39,14 @@ final class Verdict {
     }
 
     boolean isAsExpected() {
-        boolean lacksCertainOne = !setup.isMixed()
-                && known.stream().anyMatch(difference -> difference.isCertain() && !shows(difference));
+        boolean lacksCertainOne = known.stream().anyMatch(difference -> difference.isCertainIn(setup) && !shows(difference));
         return !lacksCertainOne && findings.keySet().stream().allMatch(this::allows);
     }
 
+    /** Also allows the paced replay that comes before a job is stuck. */
     private boolean allows(Symptom symptom) {
-        return known.stream().anyMatch(difference -> difference.symptoms().contains(symptom));
+        return known.stream().anyMatch(difference -> difference.symptoms().contains(symptom))
+                || (symptom == Symptom.PACED && allows(Symptom.STUCK));
     }
 
     private boolean shows(Difference difference) {
@@ -57,7 +58,7 @@ final class Verdict {
         return known.stream().filter(this::shows).map(Difference::cause);
     }
 
-    /** Returns the symptoms, each with the number of its jobs or holds. */
+    /** Returns the symptoms, each with the number of its jobs or replays. */
     String summary() {
         String symptoms = findings.entrySet().stream()
                 .map(entry -> entry.getKey().name().toLowerCase(Locale.ROOT).replace('_', ' ') + " "

@@ -46,6 +46,6 @@ final class WorkerLauncher {
             process.environment()
                     .put("CLASSPATH", jar + File.pathSeparator + THIS_TREE + "/peer-tests/target/test-classes");
         }
-        return WorkerProcess.start(process, language, home.resolve("worker.log"));
+        return WorkerProcess.start(process, home.resolve("worker.log"));
     }
 }

@@ -26,21 +26,19 @@ import java.util.concurrent.TimeUnit;
  */
 final class WorkerProcess implements AutoCloseable {
     private final Process process;
-    private final Language language;
     private final Path log;
     private final PrintWriter input;
     private final Map<String, CompletableFuture<String>> replies = new ConcurrentHashMap<>();
 
-    private WorkerProcess(Process process, Language language, Path log) {
+    private WorkerProcess(Process process, Path log) {
         this.process = process;
-        this.language = language;
         this.log = log;
         this.input = new PrintWriter(process.outputWriter(UTF_8), true);
     }
 
-    static WorkerProcess start(ProcessBuilder program, Language language, Path log) throws IOException {
+    static WorkerProcess start(ProcessBuilder program, Path log) throws IOException {
         WorkerProcess worker =
-                new WorkerProcess(program.redirectError(log.toFile()).start(), language, log);
+                new WorkerProcess(program.redirectError(log.toFile()).start(), log);
         new Thread(worker::read, "worker-output").start();
         return worker;
     }
@@ -66,11 +64,11 @@ final class WorkerProcess implements AutoCloseable {
         awaitOnce("did stop " + service);
     }
 
-    /** Returns the warnings of replays that have waited in vain. Java's name the job, and the others the service. */
-    List<String> stalls(String service, List<String> jobs) throws IOException {
+    /** Returns the warnings of replays that were repeated at their first pace. Java's name the job, and the others the service. */
+    List<String> pacedReplays(String service, List<String> jobs) throws IOException {
         return new String(Files.readAllBytes(log), UTF_8)
                 .lines()
-                .filter(line -> line.contains(language.lostPatience))
+                .filter(line -> line.contains(" pace"))
                 .filter(line ->
                         line.contains("'" + service + "'") || jobs.stream().anyMatch(line::contains))
                 .toList();
