@@ -95,11 +95,12 @@ export class RunErrors {
     const isFollowed = ({ begun }: Thrown) => begun < (this.#lastEnded.get(undefined) ?? 0) && !this.#order.hasHadRivals;
     const final = behind.find((each) => !each.isKeptRetry && (isFollowed(each) || (each.isReplayed && hasProbed)));
     const cure = 'since other steps have run after it. If they do not depend on it, mark them as independent';
+    const repeated = this.#repeated ?? this.#events.repeatedTimeOut;
     this.isFinal = final !== undefined;
     if (final) {
       this.advice = `The error of the step '${final.step.stored}' is final, ${cure}, and retry the job.`;
-    } else if (hasProbed && this.#repeated && !this.#fresh && !isFatal) {
-      this.advice = `The step '${this.#repeated}' is not tried again after its error or time-out, ${cure}.`;
+    } else if (hasProbed && repeated && !this.#fresh && !isFatal) {
+      this.advice = `The step '${repeated}' is not tried again after its error or time-out, ${cure}.`;
     }
   }
 

@@ -13,6 +13,8 @@ const MAX_STUCK_STEPS = 5;
 
 /** Notes the events of the present run, and knows when they must be saved. */
 export class RunEvents {
+  /** The first step whose native time-out this run has repeated. */
+  repeatedTimeOut: string | undefined;
   hasFreed = false;
   mustSaveNow = false;
   mustSaveBeforeParking = false;
@@ -87,6 +89,7 @@ export class RunEvents {
     const isBesideStep = onlyRival?.kind === 'step' && onlyRival.outer.at(-1) === operation.outer.at(-1);
     const mayFollowTimer = isBesideStep && this.#lastKind === 'begin' && !isReacting(this);
     this.#hasUnfinished ||= mayFollowTimer;
+    if (mayFollowTimer && this.#past.beginning(onlyRival.id) && this.#past.beginning(id)) this.repeatedTimeOut ??= onlyRival.stored;
     if (isIndependent) this.#certain.add(id);
     if (this.#isNoting && !this.#past.beginning(id)) {
       this.#noteBeginning(operation);
