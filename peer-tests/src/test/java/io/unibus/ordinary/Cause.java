@@ -12,7 +12,8 @@ enum Cause {
     EARLIER_TIME_OUT(State.REMAINS, "The time-out of a signal begins at once, and not after the step beside it."),
     LIMIT_OF_ALL_JOBS(State.REMAINS, "A held step can occupy a limit that the steps of other jobs need."),
     OPEN_TRANSACTION(State.REMAINS, "A replay rolls back a transaction around a wait."),
-    SPEED_OF_REPLAY(State.REMAINS, "A timer can decide otherwise in a replay, which this tree then repeats at its first pace."),
+    SPEED_OF_REPLAY(
+            State.REMAINS, "A timer can decide otherwise in a replay, which this tree then repeats at its first pace."),
     SAME_NAME(State.REMAINS, "A replay sees the names of steps, and not what they mean."),
 
     CHANGED_PATH(State.NEW, "A job stops if its replay takes another path."),

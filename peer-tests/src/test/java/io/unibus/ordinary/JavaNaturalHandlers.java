@@ -7,7 +7,6 @@ import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -40,7 +39,7 @@ final class JavaNaturalHandlers {
         String process(int i) throws Exception;
     }
 
-    private record Response(int status, Map<String, String> headers, String body) {
+    private record Response(String body) {
         String reason() {
             return body.strip();
         }
@@ -56,10 +55,12 @@ final class JavaNaturalHandlers {
     }
 
     private static final class HttpException extends IOException {
+        private final int status;
         private final Response response;
 
-        HttpException(Response response) {
-            super("status " + response.status());
+        HttpException(int status, Response response) {
+            super("status " + status);
+            this.status = status;
             this.response = response;
         }
     }
@@ -106,7 +107,7 @@ final class JavaNaturalHandlers {
     static void threeTries(IncomingJob job, World world) throws Exception {
         for (int i = 0; i < 3; i++) {
             try {
-                job.voidStep("call", () -> {
+                job.step("call", () -> {
                     world.record(job, "try");
                     throw new ConnectException("503");
                 });
@@ -289,15 +290,15 @@ final class JavaNaturalHandlers {
     }
 
     private static void update(IncomingJob job, World world) throws Exception {
-        Response gone = new Response(404, Map.of("server", "shop"), " gone ");
-        job.step("update", flaky(job, world, "update", 1, new HttpException(gone)));
+        Response gone = new Response(" gone ");
+        job.step("update", flaky(job, world, "update", 1, new HttpException(404, gone)));
     }
 
     static void responseStatus(IncomingJob job, World world) throws Exception {
         try {
             update(job, world);
         } catch (HttpException e) {
-            if (e.response.status() != 404) {
+            if (e.status != 404) {
                 throw e;
             }
             act(job, world, "create");
@@ -368,7 +369,8 @@ final class JavaNaturalHandlers {
     }
 
     static void sagaWithTries(IncomingJob job, World world) throws Exception {
-        chargeAndShip(job, world, HAS_OPTIONS ? (name, work) -> job.step(name, StepOption.attempts(5), work) : job::step);
+        chargeAndShip(
+                job, world, HAS_OPTIONS ? (name, work) -> job.step(name, StepOption.attempts(5), work) : job::step);
     }
 
     static void undoAndRethrow(IncomingJob job, World world) throws Exception {

@@ -47,7 +47,9 @@ final class JavaWorker {
             for (String line = input.readLine(); line != null; line = input.readLine()) {
                 String[] words = line.split(" ", -1);
                 if (words[0].equals("work")) {
-                    ServiceOffer offer = ServiceOffer.named(words[1]).concurrency(Integer.parseInt(words[4])).parkAtOnce(Boolean.parseBoolean(words[5]));
+                    ServiceOffer offer = ServiceOffer.named(words[1])
+                            .concurrency(Integer.parseInt(words[4]))
+                            .parkAtOnce(Boolean.parseBoolean(words[5]));
                     services.put(words[1], work(client.room(words[2]).jobs(), offer, handlers.get(words[3])));
                 } else {
                     services.remove(words[1]).close();

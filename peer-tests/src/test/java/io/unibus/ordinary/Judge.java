@@ -116,8 +116,10 @@ final class Judge implements AutoCloseable {
     private Map<Version, WorkerProcess> startWorkers(Language language, Path worlds)
             throws IOException, InterruptedException {
         Map<Version, WorkerProcess> workers = new EnumMap<>(Version.class);
-        for (Version version :
-                setups.stream().flatMap(setup -> setup.turns.stream()).distinct().toList()) {
+        for (Version version : setups.stream()
+                .flatMap(setup -> setup.turns.stream())
+                .distinct()
+                .toList()) {
             WorkerProcess worker = new WorkerLauncher(bus, handlers).start(language, version, worlds);
             processes.add(worker);
             workers.put(version, worker);

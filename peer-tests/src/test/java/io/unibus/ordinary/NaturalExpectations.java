@@ -3,23 +3,24 @@ package io.unibus.ordinary;
 import static io.unibus.ordinary.Cause.ADDED_STEP;
 import static io.unibus.ordinary.Cause.ALERT;
 import static io.unibus.ordinary.Cause.CHANGED_PATH;
-import static io.unibus.ordinary.Cause.SPEED_OF_REPLAY;
 import static io.unibus.ordinary.Cause.FORGOTTEN_ERROR;
 import static io.unibus.ordinary.Cause.LATE_RETHROW;
 import static io.unibus.ordinary.Cause.METHOD_OF_ERROR;
 import static io.unibus.ordinary.Cause.RANDOM_ORDER;
 import static io.unibus.ordinary.Cause.REMOVED_STEP;
 import static io.unibus.ordinary.Cause.SAME_NAME;
+import static io.unibus.ordinary.Cause.SPEED_OF_REPLAY;
 import static io.unibus.ordinary.Cause.UNCHECKED_PATH;
 import static io.unibus.ordinary.Cause.UNSENT_ROWS;
 import static io.unibus.ordinary.Difference.always;
 import static io.unibus.ordinary.Difference.sometimes;
 import static io.unibus.ordinary.Language.JAVA;
 import static io.unibus.ordinary.Language.PYTHON;
+import static io.unibus.ordinary.Language.TYPESCRIPT;
 import static io.unibus.ordinary.Symptom.EFFECTS;
 import static io.unibus.ordinary.Symptom.FAILS;
-import static io.unibus.ordinary.Symptom.RESULT;
 import static io.unibus.ordinary.Symptom.PACED;
+import static io.unibus.ordinary.Symptom.RESULT;
 import static io.unibus.ordinary.Symptom.STUCK;
 
 import java.util.List;
@@ -42,7 +43,10 @@ final class NaturalExpectations {
             handler("retryLoop").effects("call", "ship"),
 
             // Paths that change between runs
-            handler("timerThenRead").effects("refund").but(sometimes(UNCHECKED_PATH, EFFECTS)).but(sometimes(SPEED_OF_REPLAY, PACED)),
+            handler("timerThenRead")
+                    .effects("refund")
+                    .but(sometimes(UNCHECKED_PATH, EFFECTS))
+                    .but(sometimes(SPEED_OF_REPLAY, PACED)),
             handler("clockChooses")
                     .effects("express")
                     .errorNames("express", "standard")
@@ -116,7 +120,9 @@ final class NaturalExpectations {
             // Batches in which some steps fail
             handler("lockSlowCleanUp").effects(12, "call").but(sometimes(LATE_RETHROW, FAILS)),
             handler("lockIndependent").effects(12, "call"),
-            handler("batchBehindLock").effects(12, "call"),
+            handler("batchBehindLock").onlyIn(PYTHON, TYPESCRIPT).effects(12, "call"),
+            // The next thread may get the lock before the handler has ended, as it does during a slow clean-up.
+            handler("batchBehindLock").onlyIn(JAVA).effects(12, "call").but(sometimes(LATE_RETHROW, FAILS)),
             handler("batchSlowCleanUp").effects(12, "call"),
             handler("settledWithoutLimit").effects(12, "call"),
             handler("settledBehindLimit").effects(12, "call"),

@@ -101,7 +101,9 @@ final class ReleasedHandlersIT {
         List<String> command = switch (language) {
             case JAVA -> {
                 compileJava(classes);
-                yield List.of(WorkerTrees.writeScript(directory.resolve("worker"), JavaWorker.class.getName()), JavaHandlers.class.getName());
+                yield List.of(
+                        WorkerTrees.writeScript(directory.resolve("worker"), JavaWorker.class.getName()),
+                        JavaHandlers.class.getName());
             }
             case PYTHON -> List.of("python3", "-B", "../python/worker.py", gateway, "handlers");
             case TYPESCRIPT -> {

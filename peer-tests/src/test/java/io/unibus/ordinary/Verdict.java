@@ -39,11 +39,12 @@ final class Verdict {
     }
 
     boolean isAsExpected() {
-        boolean lacksCertainOne = known.stream().anyMatch(difference -> difference.isCertainIn(setup) && !shows(difference));
+        boolean lacksCertainOne =
+                known.stream().anyMatch(difference -> difference.isCertainIn(setup) && !shows(difference));
         return !lacksCertainOne && findings.keySet().stream().allMatch(this::allows);
     }
 
-    /** Also allows the paced replay that comes before a job is stuck. */
+    /** Allows the listed symptoms, and the paced replay that comes before a job is stuck. */
     private boolean allows(Symptom symptom) {
         return known.stream().anyMatch(difference -> difference.symptoms().contains(symptom))
                 || (symptom == Symptom.PACED && allows(Symptom.STUCK));

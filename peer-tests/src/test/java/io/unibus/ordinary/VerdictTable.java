@@ -13,7 +13,8 @@ import java.util.stream.Stream;
  */
 record VerdictTable(Language language, List<Setup> setups, List<Verdict> verdicts) {
     String text() {
-        StringBuilder table = new StringBuilder(row(language.name(), setups.stream().map(Setup::title), "known causes"));
+        StringBuilder table =
+                new StringBuilder(row(language.name(), setups.stream().map(Setup::title), "known causes"));
         for (int start = 0; start < verdicts.size(); start += setups.size()) {
             List<Verdict> cells = verdicts.subList(start, start + setups.size());
             String causes = causesOf(cells).map(Cause::name).collect(Collectors.joining(", "));

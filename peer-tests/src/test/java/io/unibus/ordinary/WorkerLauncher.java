@@ -32,7 +32,12 @@ final class WorkerLauncher {
                         WorkerTrees.writeScript(home.resolve("worker"), JavaWorker.class.getName()),
                         handlers.javaClass().getName());
             case PYTHON ->
-                List.of("python3", "-B", THIS_TREE + "/sdk/python/tests/ordinary/worker.py", gateway, handlers.module());
+                List.of(
+                        "python3",
+                        "-B",
+                        THIS_TREE + "/sdk/python/tests/ordinary/worker.py",
+                        gateway,
+                        handlers.module());
             case TYPESCRIPT ->
                 List.of(
                         "node",
