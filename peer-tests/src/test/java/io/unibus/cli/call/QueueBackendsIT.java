@@ -71,7 +71,7 @@ final class QueueBackendsIT {
     @Test
     void stepRunsOnceAndASleepCostsNoAttempt() throws IOException {
         JobHandle job = jobs.submit(script("steps", """
-            [ -e log ] || unibus job step draft -- sh -c 'echo partial; exit 7' || echo "exit $?" >>log
+            unibus job step draft -- sh -c 'echo tried >>log; echo partial; exit 7' || echo "exit $?" >>log
             unibus job step draft -- sh -c 'echo paid >>log; printf "\\377"; cat'
             unibus job sleep pause 1s
             echo awake >>log
@@ -80,7 +80,7 @@ final class QueueBackendsIT {
             """).text("a").attempts(1));
 
         assertThat(job.result().join().bytes()).containsExactly(0xFF, 'a');
-        assertThat(directory.resolve("log")).hasContent("exit 7\npaid\nawake");
+        assertThat(directory.resolve("log")).hasContent("tried\nexit 7\npaid\nexit 7\nawake");
         assertThat(job.details().steps()).containsExactly("draft", "pause");
         assertThat(job.details().progress()).contains("nearly done");
         assertThat(Path.of(Files.readString(directory.resolve("socket"))).getParent())
