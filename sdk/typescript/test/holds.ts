@@ -57,6 +57,13 @@ test('holds: a branch that pauses keeps its win, also in a past of 0.7.0', async
   for (const each of [past, asOld(past)]) assert.deepEqual(await replayOf(each, race), [...HOLD, 'finish fast']);
 });
 
+test('holds: a fallback of 0.7.0 keeps the hold of its late step after a failed attempt', async () => {
+  const past = asOld(pastOf('+stock', 100, '+refund -refund -stock'));
+  past.events.push({ kind: 'probe', use: '', age_ms: 0 });
+  const lines = await replayOf(past, async ({ step }) => step(await Promise.race([step('stock', String), pause(100, 'refund')]), String));
+  assert.deepEqual(lines, [...HOLD, 'finish refund']);
+});
+
 test('holds: out of order, a step is not held', async () => {
   const past = pastOf('+a', 60, '+b +c', HOUR, '-a -b -c');
   for (const each of [past, asOld(past)]) {
@@ -126,7 +133,7 @@ test('holds: a timer that leads to a stored step and then to a new one still win
   const winners: string[] = [];
   await new FakeJob('').run(async (job) => {
     if (winners.length === 0) {
-      winners.push(await job.step('alert', () => 'none'));
+      winners.push(await job.step('alert', () => 'none', { independent: true }));
       await job.sleep('first replay', 1);
     }
     const work = job

@@ -153,7 +153,8 @@ export class RunPast {
   /** The steps of an old worker do not count for an error after which that worker would have tried again. */
   hasLooseFollower(id: string): boolean {
     const { begins, failedAgain, bindsFrom } = this.#notes;
-    const first = Math.max(this.placeOfClosing(id) ?? begins.get(id) ?? 0, failedAgain.has(id) ? bindsFrom : 0);
+    const place = this.isClosedAs(id, 'end') ? begins.get(id) : (this.placeOfClosing(id) ?? begins.get(id));
+    const first = Math.max(place ?? 0, failedAgain.has(id) ? bindsFrom : 0);
     return [...this.#loose.values()].some((other) => other >= first);
   }
 
@@ -272,7 +273,8 @@ export class RunPast {
     for (const [id, place] of this.#notes.begins) {
       if (!isChosen(id)) continue;
       const [begin, closing] = [this.event(place), this.placeOfClosing(id)];
-      if (!begin.loose) this.#awaited.push(place, ...(closing === undefined ? [] : [closing]));
+      const isAwaited = !begin.loose || (begin.role && begin.counts); // a loose one may name a step that it has overtaken
+      if (isAwaited) this.#awaited.push(place, ...(closing === undefined ? [] : [closing]));
       if (begin.role === 'free' || ![id, ...this.#inside([id])].some((each) => this.#mayHaveActed(each))) continue;
       if (begin.loose || place < this.#notes.bindsFrom) this.#loose.set(id, place);
       else this.#binding.set(id, begin);
