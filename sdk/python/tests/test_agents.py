@@ -232,6 +232,31 @@ class ToolTest(FakeTest):
         self.assertEqual(await self.states(), ["failed"] * 3)
 
     @asynchronous
+    async def test_only_the_log_has_the_text_of_an_exception(self) -> None:
+        class Panic(BaseException):
+            pass
+
+        def connect() -> None:
+            raise ConnectionError("hunter2")
+
+        def panic() -> None:
+            raise Panic("hunter2")
+
+        async def broken(say: Say) -> None:
+            raise StatusError(401, "hunter2")
+
+        def inner_tool() -> object:
+            return current_turn().tool("connect", "{}", connect)
+
+        def inner_model() -> object:
+            return current_turn().model(broken)
+
+        with self.assertLogs("unibus") as logs:
+            result = await self.job.run(using(connect, panic, inner_tool, inner_model))
+        self.assertEqual(result.text, "Error: ConnectionError | Error: Panic | Error: ConnectionError | Error: StatusError")
+        self.assertEqual(sum("hunter2" in line for line in logs.output), 4)
+
+    @asynchronous
     async def test_tool_is_completed_only_after_the_work_that_it_returns(self) -> None:
         async def stream() -> AsyncIterator[str]:
             yield "Begun."

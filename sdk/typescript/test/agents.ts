@@ -156,6 +156,23 @@ test('the model learns the outcome of a tool, whatever that returns or throws', 
   ]);
 });
 
+test('only the log has the text of an error that a tool has not chosen', async (t) => {
+  const warn = t.mock.method(console, 'warn', () => {});
+  class PoolError extends Error {}
+  const connect = () => Promise.reject(new PoolError('hunter2'));
+
+  const results = await resultsOf(
+    new FakeJob(''),
+    connect,
+    () => Promise.reject('hunter2'),
+    () => currentTurn().tool('connect', '{}', connect),
+    () => currentTurn().model(() => refusal(401, 'hunter2')),
+  );
+
+  assert.deepEqual(results, ['Error: PoolError', 'Error: string', 'Error: PoolError', 'Error: Error']);
+  assert.equal(warn.mock.calls.filter((call) => /hunter2/.test(call.arguments[0])).length, 4);
+});
+
 test('a tool that is a generator runs to its end', async () => {
   function* count() {
     yield* [1, 2];

@@ -30,7 +30,7 @@ from langchain_core.messages import AIMessage, AIMessageChunk
 from langchain_core.output_parsers import JsonOutputParser
 from langchain_core.outputs import ChatGenerationChunk
 from langchain_core.runnables import RunnableConfig
-from langchain_core.tools import StructuredTool, tool
+from langchain_core.tools import StructuredTool, ToolException, tool
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.types import Command, Send, interrupt
 from pydantic import BaseModel, field_validator
@@ -135,6 +135,29 @@ class SupportTest(unittest.IsolatedAsyncioTestCase):
             await FakeJob("Go", conversation=anna).run(handler(model(calling("stream", "wrapper"), "Sorry."), stream, wrapper))
         (turn,) = await anna.turns()
         self.assertEqual([call.state for call in turn.calls], ["failed", "failed"])
+
+    async def test_model_gets_the_text_of_an_error_only_if_langchain_alone_would_send_it(self) -> None:
+        def connect() -> str:
+            """Fails with a password."""
+            raise ConnectionError("hunter2")
+
+        def find() -> str:
+            """Fails for the model."""
+            raise ToolException("No such order.")
+
+        def count(order: int) -> int:
+            """Needs an argument."""
+            return order
+
+        handled = StructuredTool.from_function(find, handle_tool_error=True)
+        anna = FakeConversation()
+        with self.assertLogs("unibus") as logs:
+            await FakeJob("Go", conversation=anna).run(handler(model(calling("connect", "find", "count"), "No."), connect, handled, count))
+        (turn,) = await anna.turns()
+        told = [each["data"]["content"] for each in turn.messages[2:5]]
+        self.assertEqual(told[:2], ["Error: ConnectionError", "No such order."])
+        self.assertIn("order: Field required", told[2])
+        self.assertIn("hunter2", logs.output[0])
 
     async def test_content_outlives_an_artifact_that_cannot_be_stored(self) -> None:
         @tool(response_format="content_and_artifact", return_direct=True)

@@ -1,13 +1,12 @@
 """A support agent as a plain loop over the package openai."""
 
 import asyncio
-import json
 from typing import Any
 
 from openai import AsyncOpenAI
 from openai.lib.streaming.chat import ChatCompletionStreamState
 from openai.types.chat import ChatCompletionToolParam
-from pydantic import TypeAdapter, validate_call
+from pydantic import TypeAdapter, ValidationError
 from shop import lookup, refund
 
 import unibus
@@ -56,8 +55,11 @@ async def use_tool(turn: Turn, call: dict[str, Any]) -> dict[str, Any]:
     name, arguments = call["function"]["name"], call["function"]["arguments"]
 
     async def run() -> object:
-        tool = validate_call(TOOLS[name])
-        return await tool(**json.loads(arguments))
+        try:
+            work = TypeAdapter(TOOLS[name]).validate_json(arguments)
+        except ValidationError as error:  # the model needs the text to correct its call
+            raise unibus.PermanentError("invalid-arguments", str(error)) from error
+        return await work
 
     result = await turn.tool(name, arguments, run)
     return {"role": "tool", "tool_call_id": call["id"], "content": str(result)}

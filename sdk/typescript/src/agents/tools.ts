@@ -6,6 +6,8 @@ import { isArrayBuffer, isGeneratorObject, isUint8Array } from 'node:util/types'
 import { LOADED_BYTES } from '../contents.js';
 import type { ToolCallInfo } from '../conversations.js';
 import { CallError, JobSleep, PermanentError, RetryAfterError } from '../errors.js';
+import { isOfClass, textOf } from '../failures.js';
+import { nameOf } from '../incoming.js';
 import type { JobAnswer } from '../types.js';
 import { handled, ignore } from '../waiting.js';
 import { patientStep, type RetryPolicy, type TurnContext } from './patience.js';
@@ -76,6 +78,8 @@ export class ToolRun {
   hasRepeatableModel = false;
   /** Ends the agents inside it, if its framework gives the tool a signal. */
   signal: AbortSignal | undefined;
+  /** Is true if its framework alone would give the model the text of each error. That may hold secrets, so others give only the class. */
+  tellsErrors = false;
   readonly #call: CallName;
   readonly #context: TurnContext;
   #approvals: Approval[] = [];
@@ -173,10 +177,10 @@ export class ToolRun {
     try {
       return await running.run(this, async () => runToEnd(await work()));
     } catch (error) {
-      if (!(journal.hasEnded || error instanceof CallError)) {
-        host.currentRun().warn(`gives the model an error of the tool '${this.#call.tool}': ${Object(error).stack ?? error}`);
-      }
-      throw error;
+      if (journal.hasEnded || host.currentRun().failures.fatal || isOfClass(error, CallError)) throw error;
+      const details = textOf(error, () => String(Object(error).stack ?? error));
+      host.currentRun().warn(`has an error in the tool '${this.#call.tool}': ${details}`);
+      throw this.tellsErrors ? error : new CallError('failed', textOf(error, nameOf), { cause: error });
     }
   }
 

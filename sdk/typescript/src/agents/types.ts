@@ -39,7 +39,8 @@ export interface Turn<Message = unknown> {
    */
   model<T>(work: (say: Say) => T | PromiseLike<T>): Promise<T>;
   /**
-   * Calls a tool as a step, and gives what the model should learn: the result as JSON holds it, or the text of the error.
+   * Calls a tool as a step, and gives what the model should learn: the result as JSON holds it, or a text about its error.
+   * That text has the message of a `CallError`, such as a `PermanentError`, and only the class of any other error.
    * Pass the arguments as the model wrote them. Tools may run side by side, and one that throws a `RetryAfterError` is tried again.
    * A tool may call `model` and this method in turn, and so run an agent of its own.
    */

@@ -143,7 +143,7 @@ const ROWS = {
   'plain functions as tools': [(r) => r.using(() => r.log('used') ?? { hour: 3 })],
   'an error of a tool': [
     (r) => r.using(() => Promise.reject(new TypeError('Out of order'))),
-    { logs: "gives the model an error of the tool 'use'|^ +at " },
+    { logs: "has an error in the tool 'use'|^ +at " },
   ],
   "the user's context": [
     (r) => (turn) => ({

@@ -166,7 +166,7 @@ simple("`run_limit`", lambda r: mw.ModelCallLimitMiddleware(run_limit=2))
 simple("`thread_limit`", lambda r: mw.ToolCallLimitMiddleware(thread_limit=5), says="thread_limit of ToolCallLimitMiddleware")
 
 
-@row("an error of a tool", says="the tool 'use' .* has failed, and the model gets its error", logs="^(Traceback|  |ZeroDivisionError)")
+@row("an error of a tool", says="the tool 'use' .* has failed", logs="^(Traceback|  |ZeroDivisionError)")
 def _(r: Row) -> Any:
     return r.using(lambda: 1 / 0)
 

@@ -18,7 +18,7 @@ from .. import _typed
 from .._conversations import CallState
 from .._cut_pairs import well_formed
 from .._errors import CallError, PermanentError, RetryAfterError
-from .._failures import chosen_error
+from .._failures import chosen_error, describe, exc_info_of, is_failure
 from .._job_labels import label_of
 from .._step_values import encode_step
 from ._notes import TurnNotes
@@ -115,8 +115,8 @@ class ToolCall:
         await self._store("begun")
         try:
             value = await _run_to_end(self._work())
-        except Exception as error:
-            if not self._run.has_failed:
+        except BaseException as error:
+            if is_failure(error) and not self._run.has_failed:
                 await self._on_error(error)
             raise
         finally:
@@ -143,13 +143,16 @@ class ToolCall:
             return prefix + error.message
         return value
 
-    async def _on_error(self, error: Exception) -> None:
+    async def _on_error(self, error: BaseException) -> None:
+        """Raises what the step should keep in place of the error, whose text may hold secrets."""
         chosen = chosen_error(error)
         if isinstance(chosen, RetryAfterError):
             await self._step.retry_if_patient(chosen.delay, chosen.code)
             raise CallError(chosen.code, chosen.message) from error
         if chosen is None:
-            _log.warning("the tool %r of %s has failed, and the model gets its error", self._tool, label_of(self._run.job), exc_info=error)
+            _log.warning("the tool %r of %s has failed", self._tool, label_of(self._run.job), exc_info=exc_info_of(error))
+            if not isinstance(error, CallError):  # the text of a failed call or child was meant for other members
+                raise CallError("failed", describe(error, details=False, places=False)) from error
 
     def _note(self, state: CallState) -> None:
         self._notes.advance_call(self._key, self._tool, self._arguments, state)

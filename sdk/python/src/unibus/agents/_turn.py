@@ -50,8 +50,9 @@ class Turn:
         return await running_scope.get(self._calls).model(work)
 
     async def tool(self, name: str, arguments: str, work: Callable[[], object]) -> Any:
-        """Runs `work` as a step, and returns its value as JSON holds it, or the text of its error. Tools can run side by side.
+        """Runs `work` as a step, and returns its value as JSON holds it, or a text about its error. Tools can run side by side.
 
+        That text has the message of a `CallError`, such as a `PermanentError`, and only the class of any other exception.
         `name` and `arguments` are the texts that the model wrote. After a `RetryAfterError`, it tries again for ten minutes.
         A tool may call `model` and this method in turn, and so run an agent of its own.
         """

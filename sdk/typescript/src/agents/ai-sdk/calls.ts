@@ -106,7 +106,10 @@ export class DurableCalls {
     limit.start('toolMs', this.timeouts.tools?.[`${name}Ms`] ?? this.timeouts.toolMs);
     const abortSignal = AbortSignal.any([call.abortSignal, limit.signal]);
     const running = currentScope()?.call;
-    if (running) running.signal = abortSignal;
+    if (running) {
+      running.signal = abortSignal;
+      running.tellsErrors = true;
+    }
     let output: unknown;
     try {
       const result = await tool.execute?.(input, { ...call, abortSignal });
