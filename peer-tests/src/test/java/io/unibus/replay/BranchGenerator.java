@@ -38,6 +38,10 @@ final class BranchGenerator {
             return !banned.contains(pattern) && (pattern.nests() ? depth < MAX_DEPTH : depth > 0);
         }
 
+        boolean isInRace() {
+            return banned.contains(Pattern.PAUSE);
+        }
+
         boolean isInStep() {
             return banned.contains(Pattern.OUTER_STEP);
         }
@@ -96,7 +100,7 @@ final class BranchGenerator {
             case JOIN -> join();
             case SIGNAL -> signal(cue());
             case QUESTION -> ask(cue());
-            case DEADLINE -> deadline();
+            case DEADLINE -> deadline(place);
             case REMINDER -> reminder();
             case OPEN_TOGETHER -> openTogether();
             case WITHDRAWAL -> withdrawal();
@@ -225,10 +229,12 @@ final class BranchGenerator {
                 limit, !oneIn(4), new BranchOp.Sequence(mixed(some(0, 1, () -> step(0, Fate.OK, false)), slow))));
     }
 
-    private BranchOp deadline() {
+    /** Makes a wait with a time-out. That of a question counts from the end of the earlier ones, of which one in a race may never end. */
+    private BranchOp deadline(Place place) {
         Cue cue = oneIn(3) ? Cue.NEVER : new Cue(Cause.TIME, millis());
         Optional<Integer> limit = Optional.of(waitMillis());
-        return act(oneIn(2) ? new BranchOp.Signal(id(), cue, limit) : new BranchOp.Ask(id(), cue, limit));
+        boolean isSignal = oneIn(2) || (place.isInRace() && cue.equals(Cue.NEVER));
+        return act(isSignal ? new BranchOp.Signal(id(), cue, limit) : new BranchOp.Ask(id(), cue, limit));
     }
 
     private BranchOp approval(Place place) {

@@ -25,6 +25,9 @@ final class BranchJob {
     /** A job stays stuck if so many of its runs have diverged for good. A busy machine can cause one or two. */
     private static final int STUCK_RUNS = 3;
 
+    /** No handler plans an error so often. The pauses between further attempts would look like a hang. */
+    private static final int MAX_FAILURES = 12;
+
     final BranchTrial trial;
     final JobHandle handle;
     private final Executor people;
@@ -67,6 +70,12 @@ final class BranchJob {
             if (endsOfStuckPauses.size() == STUCK_RUNS) {
                 trial.fail(Breach.STUCK, now.stuck().get());
             }
+        }
+        long failures = now.errors().stream()
+                .filter(error -> error.code().equals("planned"))
+                .count();
+        if (failures > MAX_FAILURES) {
+            trial.fail(Breach.FAILURE, "the attempts fail again and again");
         }
         if (phase == JobPhase.FAILED) {
             trial.fail(

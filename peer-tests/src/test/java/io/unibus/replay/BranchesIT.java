@@ -151,9 +151,10 @@ final class BranchesIT {
             BranchCounts counts = new BranchCounts(trials);
             System.out.print(language + ": " + counts.describe());
             System.out.println(describe(trials.size() == 1 ? trials : counts.loud()));
-            if (!counts.wrong().isEmpty()) {
-                fail(language + " has wrong handlers:\n" + describe(counts.wrong()));
-            }
+            System.out.println(describe(counts.wrong()));
+            assertThat(counts.wrong().stream().map(BranchTrial::headline))
+                    .as("the wrong handlers")
+                    .isEmpty();
             assertThat(counts.loudShare())
                     .as("the share of the handlers that follow the guide, but fail or stay stuck")
                     .isLessThan(0.01);
