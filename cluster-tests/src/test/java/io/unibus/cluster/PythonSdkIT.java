@@ -33,6 +33,7 @@ final class PythonSdkIT {
             "test_queues",
             "test_replays",
             "test_rooms",
+            "test_run_vectors",
             "test_socket",
             "test_steps",
             "test_step_errors",
