@@ -103,7 +103,8 @@ final class LostStreamIT {
         }
         cluster.start();
         cluster.awaitReady();
-        Await.until("the loss", HangLimit.DURATION, () -> run(1, first, "verify").contains("No whole copy is left"));
+        Await.until(
+                "the loss", HangLimit.DURATION, () -> run(1, first, "verify").contains("No whole copy is left"));
         assertThat(run(0, first, "verify", "--accept-loss")).contains("Accepted loss");
 
         try (UnibusClient client = connectWithState(first, losses)) {

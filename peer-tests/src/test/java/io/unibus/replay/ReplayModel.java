@@ -413,8 +413,8 @@ final class ReplayModel {
 
     /** Takes a failure that a retry has not cured. A probe ends early at a question that is asked again, and so needs another retry. */
     void failedAgain(String outcome) {
-        boolean asksAgain = Op.find(Op.Ask.class, handler)
-                .anyMatch(ask -> historyOf(ask).changesBefore(runs.size()) > 0);
+        boolean asksAgain =
+                Op.find(Op.Ask.class, handler).anyMatch(ask -> historyOf(ask).changesBefore(runs.size()) > 0);
         boolean isExplained = isFinal(outcome) || childOfOutcome.containsKey(outcome) || asksAgain;
         require(isExplained, "a retry has not tried a step again", outcome);
     }
