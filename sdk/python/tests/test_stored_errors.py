@@ -67,7 +67,7 @@ class Response:
         self.status_code = 429
         self.headers = {"Retry-After": "30", "Set-Cookie": "SECRET"}
         self.request = types.SimpleNamespace(method="POST", url="https://me:SECRET@bank/pay?api_key=SECRET&n=1", body="SECRET")
-        self._content = b'{"error": "slow down", "client_secret": "SECRET"}'
+        self._content = b'{"error": "slow down"}'
 
     def __bool__(self) -> bool:
         return False
@@ -144,17 +144,37 @@ class StoredErrorsTest(Test):
             response = restored.response
             self.assertEqual((response.status_code, bool(response), response.json()["error"]), (429, False, "slow down"))
             self.assertEqual((response.headers["retry-after"], response.headers.get("X-RateLimit-Reset")), ("30", None))
-            self.assertEqual((response.request.url, restored.max_tokens), ("https://***@bank/pay?api_key=***&n=1", 5))
+            self.assertEqual((response.request.method, restored.max_tokens), ("POST", 5))
             self.assertIsInstance(response, Response)
             self.assertFalse(hasattr(response, "status"))
         for path, use in [
             ("response.close", lambda: response.close()),
             ("Set-Cookie", lambda: response.headers.get("Set-Cookie")),
             ("request.body", lambda: getattr(response.request, "body", None)),
+            ("request.url", lambda: response.request.url.split("?")),
             ("api_key", lambda: restored.api_key == "x"),
             ("config", lambda: restored.config["user"]),
         ]:
             self.assertRaisesRegex(Stuck, f"Declined.*{path}.*inside the step", use)
+
+    def test_plain_fields_come_back_unchanged_beside_those_that_do_not_fit(self) -> None:
+        fields = {"url": "https://shop/pay?token=t1", "ids": list(range(300)), "authorization_code": "A1", "links": {"token": ["x" * 2100]}}
+        restored = again(Declined(reason="no", page="x" * 5000, rows=["x" * 40] * 200, response=Response(), password="SECRET", **fields))
+        self.assertEqual({name: getattr(restored, name) for name in fields}, fields)
+        self.assertEqual(again(ValueError("expired", fields["url"])).args, ("expired", fields["url"]))
+        for name in "page", "rows", "password":
+            self.assertRaisesRegex(Stuck, f"{name}.*keep the `except`", len, getattr(restored, name))
+
+    def test_body_with_a_secret_is_left_out_and_any_remnant_can_be_printed(self) -> None:
+        response = Response()
+        response._content = b'{"client_secret": "SECRET"}'
+        restored = again(Declined(reason="no", response=response, request=response.request, api_key="SECRET"))
+        self.assertRaises(Stuck, restored.response.json)
+        for remnant in restored.request, restored.request.url, restored.api_key, restored.response.headers:
+            self.assertRegex(f"{remnant} {remnant!s} {remnant:>9}", r"^(<Declined\S+ of a stored error> ?){3}$")
+
+    def test_message_of_an_own_error_is_redacted(self) -> None:
+        self.assertEqual(again(unibus.CallError("gone", "https://shop/?key=SECRET")).message, "https://shop/?key=***")
 
     def test_text_that_needs_more_than_was_stored_is_still_printed(self) -> None:
         class Failed(Exception):

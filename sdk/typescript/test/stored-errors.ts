@@ -134,16 +134,35 @@ test('a response keeps what handlers decide by, and no credentials', async () =>
     [429, response.data, '30'],
   );
   assert.deepEqual([restored.fetched.ok, restored.fetched.headers.get('Retry-After')], [false, '30']);
-  assert.equal(restored.config.url, 'https://***@bank/pay?api_key=***&n=1');
+  assert.equal(restored.config.method, 'post');
+  assert.equal(`${restored.apiKey} ${restored.request}`, '<error.apiKey of a stored error> <error.request of a stored error>');
   assert.doesNotThrow(() => inspect(restored, { depth: 9 }) + JSON.stringify(restored) + restored.request.message);
   for (const use of [
     () => restored.fetched.json(),
     () => restored.config.data,
     () => restored.response.headers['set-cookie'],
-    () => `${restored.apiKey}`,
+    () => restored.apiKey.length,
+    () => restored.config.url.split('?'),
   ]) {
     assert.throws(use, /stuck: the handler uses error\..*inside the step/);
   }
+});
+
+test('plain fields come back unchanged beside those that do not fit, and only messages are redacted', async () => {
+  const url = 'https://shop/pay?token=t1';
+  const fields = {
+    url,
+    ids: [...Array(300).keys()],
+    authorizationCode: 'A1',
+    links: { token: ['x'.repeat(2100)] },
+    byId: new Map([[1, url]]),
+  };
+  const others = { page: 'x'.repeat(5000), rows: Array(200).fill('x'.repeat(40)), raw: Buffer.alloc(5000), password: 'SECRET' };
+  const restored = again(Object.assign(new Error('no'), others, fields));
+
+  for (const [name, value] of Object.entries(fields)) assert.deepEqual(restored[name], value);
+  for (const name of Object.keys(others)) assert.throws(() => restored[name].length, /stuck: .*keep the catch/);
+  assert.equal(again(new CallError('gone', 'https://shop/?key=SECRET')).message, 'https://shop/?key=***');
 });
 
 test('any error fits, and data that is no error is refused', async () => {

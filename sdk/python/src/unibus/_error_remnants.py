@@ -40,8 +40,8 @@ class Remnant:
     def __bool__(self) -> bool:
         return not self._stored.get("false")
 
-    def __str__(self) -> str:
-        return str(self._stored["text"] if "text" in self._stored else self._refuse(self._path))
+    def __format__(self, _: str) -> str:
+        return repr(self)
 
     def __repr__(self) -> str:
         return str(self._stored.get("text", f"<{self._path} of a stored error>"))
@@ -50,12 +50,7 @@ class Remnant:
         return other is self or (other is not None and bool(self._refuse(self._path)))
 
     def _json(self) -> Any:
-        try:
-            return json.loads(self.text)
-        except ValueError:
-            if self._stored.get("cut"):
-                self._refuse(f"{self._path}.json()")
-            raise
+        return json.loads(self.text if isinstance(self.text, str) else self._refuse(f"{self._path}.json()"))
 
     def _use(self, *_: object, **__: object) -> Any:
         self._refuse(self._path)
@@ -70,7 +65,7 @@ class HeadersRemnant(Remnant):
     def get(self, name: str, default: object = None) -> object:
         if not KEPT_HEADER.search(name):
             self._refuse(f"{self._path}[{name!r}]")
-        return self._stored["headers"].get(name.lower(), default)
+        return self._kept.get(name.lower(), default)
 
     def __contains__(self, name: str) -> bool:  # type: ignore[override]
         return self.get(name) is not None

@@ -7,6 +7,7 @@ import contextlib
 import datetime
 import decimal
 import enum
+import json
 import math
 import pathlib
 import re
@@ -35,6 +36,11 @@ PARSERS: dict[str, Any] = {
     "Path": pathlib.Path,
 }
 
+_CREDENTIAL = re.compile(
+    r"(passw(or)?d|secret|authorization|cookies?|credentials?|(api|access|private|secret).?key|(access|refresh|auth|api).?token)$",
+    re.IGNORECASE,
+)
+_NESTED = re.compile(r"(request|response|config|options|settings|session|headers|hdrs|^env|environ)$|request.?(body|data)", re.IGNORECASE)
 _SECRET = re.compile(
     r"auth(?!or(?!i[sz]))|token|secret|passw|pwd|credential|cookie|signature|dsn|(api|access|private).?key|request.?(body|data)|header",
     re.IGNORECASE,
@@ -53,6 +59,7 @@ _PROPERTIES = (  # of responses and of a database's diagnostics; others may bloc
 _OWN_CLASSES = CallError, PermanentError, RetryAfterError
 _OWN_FIELDS = {"code", "message", "delay", "ran", "_received", "_accepted"}
 _MESSAGE_LENGTH = 500
+_OWN_DEPTH = 16
 _OBJECT_TEXT_LENGTH = 200
 
 
@@ -63,13 +70,15 @@ class Limits(NamedTuple):
 
 
 class TooLargeError(Exception):
-    """Ends a try with limits that are too wide."""
+    """Ends a try with limits that are too wide, or a try to write as plain what is not."""
 
 
 class ErrorWriter:
-    """Writes one error within some limits. Without them it writes only classes and places."""
+    """Writes one error within some limits, which spare its plain fields of up to `field_bytes`. Without limits it writes only classes."""
 
-    def __init__(self, limits: Limits | None) -> None:
+    def __init__(self, limits: Limits | None, field_bytes: int = 0, *, is_exact: bool = False) -> None:
+        self._field_bytes = field_bytes
+        self._is_exact = is_exact
         self._is_bare = limits is None
         self._limits = limits or Limits(0, 100, 4)
         self._values = 0
@@ -84,23 +93,39 @@ class ErrorWriter:
         if level == 0 and (places := places_of(error)):
             data["at"] = places
         if isinstance(error, GROUPS):
-            data["group"] = "" if self._is_bare else _text(error.message, length)
+            data["group"] = "" if self._is_bare else _message(error.message, length)
             data["members"] = [self.error(each, level + 1) for each in _some_of(error.exceptions, self._limits.items)]
         if self._is_bare:
             return data
+        text = None
         if kind.__str__ is not UnibusError.__str__:
             with contextlib.suppress(BaseException):
-                data["text"] = _text(str(error), length)
+                text = str(error)
+                data["text"] = _message(text, length)
         if "code" not in data and "group" not in data:
-            given = error.args[: self._limits.items]
-            args = [_text(each, length) if type(each) is str else self._value(each, "", depth, level) for each in given]
+            args = [data["text"] if type(each) is str and each == text else self._field(each, "", depth, level) for each in error.args]
             if args != [data.get("text")]:
                 data["args"] = args
         if fields := _fields_of(error, "code" in data):
-            data["fields"] = {name: self._value(each, name, depth, level) for name, each in fields.items()}
+            data["fields"] = {
+                name: _message(each, length) if name == "message" and type(each) is str else self._field(each, name, depth, level)
+                for name, each in fields.items()
+            }
         if error.__cause__ is not None and level <= self._limits.depth:
             data["cause"] = self.error(error.__cause__, level + 1)
         return data
+
+    def _field(self, value: object, name: str, depth: int, level: int) -> object:
+        """Writes a plain field unchanged if it fits, and any other with the care that an object of a library needs."""
+        self._count()
+        with contextlib.suppress(TooLargeError):
+            data = ErrorWriter(Limits(0, MOST_BYTES, MOST_BYTES), is_exact=True)._value(value, name, _OWN_DEPTH, level)
+            if len(json.dumps(data, ensure_ascii=False, separators=(",", ":")).encode(errors="replace")) <= self._field_bytes:
+                return data
+        return self._value(value, name, depth, level)
+
+    def _keeps(self, text: str) -> bool:
+        return len(text) <= self._limits.length and (self._is_exact or not _IN_TEXT.search(text))
 
     def _count(self) -> None:
         self._values += 1
@@ -124,20 +149,24 @@ class ErrorWriter:
         if value is None or isinstance(value, bool | int | float):
             is_exact = not value or (abs(value) < 2**53 and math.isfinite(value))
             return value if is_exact else {"type": "int" if isinstance(value, int) else "float", "text": str(value)}
+        is_collection = isinstance(value, list | tuple | set | frozenset | Mapping) and not hasattr(value, "_fields")
+        typed = _typed_text(value)
+        if self._is_exact and not (isinstance(value, str) or typed or (is_collection and not _NESTED.search(name))):
+            raise TooLargeError
         if isinstance(value, BaseException):
             return {"error": self.error(value, level + 1)} if level <= self._limits.depth else {}
         if _HEADERS.search(name) and hasattr(value, "items"):
-            kept = {str(key).lower(): _text(str(each), 100) for key, each in value.items() if KEPT_HEADER.search(str(key))}
+            kept = {str(key).lower(): self._value(str(each), "", 0, level) for key, each in value.items() if KEPT_HEADER.search(str(key))}
             return {"headers": kept, **_truth(value)}
-        if _SECRET.search(name):
+        if (_CREDENTIAL if self._is_exact else _SECRET).search(name):
             return value if isinstance(value, str) and not value else _truth(value)
         if isinstance(value, str):
-            return _text(value, self._limits.length)
-        if typed := _typed_text(value):
-            return {"type": typed[0], "text": _text(typed[1], self._limits.length)}
-        if _CONTEXT.search(name) and not isinstance(value, list):
+            return str.__str__(value) if self._keeps(value) else {}
+        if typed:
+            return {"type": typed[0], "text": typed[1]} if self._keeps(typed[1]) else {}
+        if not self._is_exact and _CONTEXT.search(name) and not isinstance(value, list):
             return self._object(value, {key: each for key, each in _properties_of(value).items() if key in ("method", "url")}, 1, level)
-        if isinstance(value, list | tuple | set | frozenset | Mapping) and not hasattr(value, "_fields"):
+        if is_collection:
             return self._collection(value, depth, level)
         return self._whole_object(value, name, depth, level)
 
@@ -169,11 +198,10 @@ class ErrorWriter:
         data = self._object(value, fields, max(depth, 1), level)
         if is_whole:
             data["whole"] = True
-        if isinstance(body, bytes) and data["fields"]["text"] != fields["text"]:
-            data["cut"] = True
         text = str(value)
-        if name == "url" or (len(text) <= _OBJECT_TEXT_LENGTH and not re.search(r"[={]| at 0x", text)):  # which would list its fields
-            data["text"] = _text(text, self._limits.length)
+        is_brief = len(text) <= _OBJECT_TEXT_LENGTH and not re.search(r"[={]| at 0x", text)  # which would list its fields
+        if (name == "url" or is_brief) and self._keeps(text):
+            data["text"] = text
         return data
 
     def _object(self, value: object, fields: dict[str, object], depth: int, level: int) -> dict[str, Any]:
@@ -183,7 +211,7 @@ class ErrorWriter:
 
 def _own_parts(error: CallError, length: int) -> dict[str, Any]:
     """Returns the form that all languages share."""
-    data: dict[str, Any] = {"code": str(error.code)[:64], "message": _cut(str(error.message), length)}
+    data: dict[str, Any] = {"code": str(error.code)[:64], "message": _message(str(error.message), length)}
     if isinstance(error, PermanentError):
         data["permanent"] = True
     if isinstance(error, RetryAfterError):
@@ -252,7 +280,7 @@ def _some_of(members: tuple[BaseException, ...], count: int) -> list[BaseExcepti
     return [members[index] for index in sorted({*firsts, *range(min(count, len(members)))})]
 
 
-def _text(text: str, length: int) -> str:
+def _message(text: str, length: int) -> str:
     near = _cut(text, 4 * MOST_BYTES)
     return _cut(_IN_TEXT.sub(lambda found: f"{found[1] or ''}***", near), length)
 

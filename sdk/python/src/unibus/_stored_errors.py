@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import enum
+import itertools
 import json
 import types
 from collections.abc import Callable
@@ -23,14 +24,15 @@ from ._failures import is_failure
 __all__ = ["UnrestorableError", "freeze", "thaw"]
 
 _LIMITS = Limits(4, 2048, 50), Limits(4, 1000, 50), Limits(3, 300, 50), Limits(2, 200, 50), Limits(1, 200, 20), Limits(0, 100, 4)
+_FIELD_BYTES = MOST_BYTES, 1000, 300, 0
 _UNKNOWN = '{"unstored":true}'
 
 
 def freeze(error: BaseException) -> str:
     """Returns a JSON object of at most 4 KiB, with as much of the error as fits. It never raises."""
-    for limits in (*_LIMITS, None):
+    for field_bytes, limits in (*itertools.product(_FIELD_BYTES, _LIMITS), (0, None)):
         with contextlib.suppress(BaseException):  # of the error's own code
-            data = json.dumps(ErrorWriter(limits).error(error), ensure_ascii=False, separators=(",", ":"))
+            data = json.dumps(ErrorWriter(limits, field_bytes).error(error), ensure_ascii=False, separators=(",", ":"))
             if len(encoded := data.encode(errors="backslashreplace")) <= MOST_BYTES:  # which is JSON's escape of a lone surrogate
                 return encoded.decode()
     return _UNKNOWN
@@ -97,8 +99,8 @@ class _ErrorReader:
                 return MappingRemnant(self._value({"dict": pairs}, path))
             case {"type": kind, "text": str(text)}:
                 return PARSERS[kind](text)
-            case {"headers": dict()}:
-                return HeadersRemnant(data, {}, path, self._refuse)
+            case {"headers": dict(kept)}:
+                return HeadersRemnant(data, {"_kept": self._value({"dict": kept.items()}, path)}, path, self._refuse)
             case {"enum": str(kind), "name": name, "value": value}:
                 found = listed_class(kind)
                 if isinstance(found, enum.EnumMeta) and name in found.__members__:
@@ -110,7 +112,10 @@ class _ErrorReader:
         return data
 
     def _refuse(self, path: str) -> NoReturn:
-        raise self.on_missing(f"the handler uses {path}, which was not stored: read it inside the step, and return or raise what you need")
+        raise self.on_missing(
+            f"the handler uses {path}, which was not stored: "
+            "read it inside the step, and until the open jobs have ended, keep the `except` with a default value"
+        )
 
 
 def _class_of(data: dict[str, Any]) -> type[BaseException]:

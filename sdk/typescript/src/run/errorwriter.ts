@@ -8,6 +8,9 @@ import { chainOf, isField, type StoredClass, storeClass } from './errorclasses.j
 export const MAX_BYTES = 4096;
 export const KEPT_HEADER = /retry-after|rate-?limit|request-?id|^content-type$/i;
 
+const CREDENTIAL =
+  /(passw(or)?d|secret|authorization|cookies?|credentials?|(api|access|private|secret).?key|(access|refresh|auth|api).?token)$/i;
+const NESTED = /(request|response|config|options|settings|session|headers|^env)$|request.?(body|data)/i;
 const SECRET =
   /auth(?!or(?!i[sz]))|token|secret|passw|pwd|credential|cookie|signature|dsn|(api|access|private).?key|request.?(body|data)|header/i;
 const CONTEXT = /request|config|options|settings|session|client|conn|pool|agent|socket|^_*(req|env)$/i;
@@ -18,6 +21,7 @@ const WELL_KNOWN = ['name', 'message', 'code', 'type', 'method', 'url', 'ok', 's
 const OWN_CLASSES: unknown[] = [CallError.prototype, PermanentError.prototype, RetryAfterError.prototype];
 const OWN_FIELDS = ['code', 'message', 'ran', 'delayMs'];
 const MESSAGE_LENGTH = 500;
+const OWN_DEPTH = 16;
 
 export type StoredFields = Record<string, StoredValue>;
 
@@ -29,11 +33,13 @@ export interface TaggedValue {
   text?: string;
   error?: StoredError;
   set?: StoredValue[];
+  /** The entries of a `Map`. */
+  map?: StoredValue[];
   /** All fields of a plain object. */
   object?: StoredFields;
   /** Some fields of any other. */
   part?: StoredFields;
-  headers?: Record<string, string>;
+  headers?: StoredFields;
 }
 
 export interface StoredError extends Partial<StoredClass> {
@@ -61,22 +67,26 @@ export interface Limits {
 /** The stand-ins of a restored error, which may be stored again as a part of an outer step's error. */
 export const remnants = new WeakMap<object, TaggedValue>();
 
-const TOO_LARGE = new RangeError('The limits are too wide for this error');
+const TOO_LARGE = new RangeError('The limits are too wide for this error, or a field is not plain');
 
-/** Writes one error within some limits. Without them it writes only classes and places. */
+/** Writes one error within some limits, which spare its plain fields of up to `fieldBytes`. Without limits it writes only classes. */
 export class ErrorWriter {
   readonly #isBare: boolean;
   readonly #limits: Limits;
+  readonly #fieldBytes: number;
+  readonly #isExact: boolean;
   #values = 0;
 
-  constructor(limits: Limits | undefined) {
+  constructor(limits: Limits | undefined, fieldBytes = 0, isExact = false) {
+    this.#fieldBytes = fieldBytes;
+    this.#isExact = isExact;
     this.#isBare = !limits;
     this.#limits = limits ?? { depth: 0, length: 100, items: 4 };
   }
 
   thrown(value: unknown): StoredError {
     if (isError(value)) return this.#error(value, 0);
-    return { thrown: this.#value(this.#isBare ? undefined : value, '', this.#limits.depth + 1, 0) };
+    return { thrown: this.#field(this.#isBare ? undefined : value, 'message', this.#limits.length, this.#limits.depth + 1, 0) };
   }
 
   #error(error: Error, level: number): StoredError {
@@ -99,12 +109,28 @@ export class ErrorWriter {
     return data;
   }
 
+  /** Writes a plain field unchanged if it fits, and any other with the care that an object of a library needs. */
   #field(value: unknown, name: string, length: number, depth: number, level: number): StoredValue {
-    if (name === 'message' && typeof value === 'string') return safeText(value, length);
-    const isGroup = name === 'errors' && Array.isArray(value) && value.every(isError);
-    return isGroup
-      ? value.slice(0, this.#limits.items).map((each) => this.#value(each, '', 0, level))
-      : this.#value(value, name, depth, level);
+    if (name === 'message' && typeof value === 'string') return safeMessage(value, length);
+    if (name === 'errors' && Array.isArray(value) && value.every(isError)) {
+      return value.slice(0, this.#limits.items).map((each) => this.#value(each, '', 0, level));
+    }
+    if (++this.#values > MAX_BYTES / 4) throw TOO_LARGE;
+    try {
+      const data = new ErrorWriter({ depth: 0, length: MAX_BYTES, items: MAX_BYTES }, 0, true).#value(value, name, OWN_DEPTH, level);
+      if (Buffer.byteLength(JSON.stringify(data)) <= this.#fieldBytes) return data;
+    } catch {
+      // it is too large, or not plain
+    }
+    return this.#value(value, name, depth, level);
+  }
+
+  #isSecret(name: string): boolean {
+    return (this.#isExact ? CREDENTIAL : SECRET).test(name);
+  }
+
+  #keeps(text: string): boolean {
+    return text.length <= this.#limits.length && (this.#isExact || text.search(IN_TEXT) < 0);
   }
 
   #value(value: unknown, name: string, depth: number, level: number): StoredValue {
@@ -119,22 +145,30 @@ export class ErrorWriter {
 
   #primitive(value: unknown, name: string): StoredValue {
     if (value === null || typeof value === 'boolean' || Number.isFinite(value)) return value as null | boolean | number;
-    if (typeof value === 'string') return value && SECRET.test(name) ? {} : safeText(value, this.#limits.length);
+    if (typeof value === 'string') return (value && this.#isSecret(name)) || !this.#keeps(value) ? {} : value;
     const type = typeof value;
     if (type === 'number' || type === 'bigint') return { type, text: String(value) };
     return type === 'undefined' || type === 'function' ? { type } : {};
   }
 
   #object(value: object, name: string, depth: number, level: number): StoredValue {
-    const { length, items } = this.#limits;
+    const { items } = this.#limits;
     const remnant = remnants.get(value);
     if (remnant) return depth > 0 ? remnant : {};
+    if (this.#isExact && (isError(value) || NESTED.test(name))) throw TOO_LARGE;
     if (isError(value)) return level <= this.#limits.depth ? { error: this.#error(value, level + 1) } : {};
-    if (/headers$/i.test(name)) return headersOf(value);
-    if (SECRET.test(name)) return {};
+    if (/headers$/i.test(name))
+      return { headers: Object.fromEntries(keptHeaders(value).map(([key, each]) => [key, this.#primitive(each, '')])) };
+    if (this.#isSecret(name)) return {};
     if (types.isDate(value)) return { type: 'date', text: String(value.getTime()) };
-    if (value instanceof URL) return { type: 'url', text: safeText(value.href, MAX_BYTES) };
-    if (types.isUint8Array(value)) return { type: 'bytes', text: cut(Buffer.from(value.subarray(0, 1 << 20)).toString('latin1'), length) };
+    if (value instanceof URL) return this.#keeps(value.href) ? { type: 'url', text: value.href } : {};
+    if (types.isUint8Array(value)) {
+      const text = Buffer.from(value.subarray(0, MAX_BYTES + 1)).toString('latin1');
+      return this.#keeps(text) ? { type: 'bytes', text } : {};
+    }
+    if (this.#isExact && types.isMap(value) && depth > 0) {
+      return { map: [...value].map(([key, each]) => [this.#value(key, '', 0, level), this.#value(each, String(key), depth - 1, level)]) };
+    }
     if (Array.isArray(value) || types.isSet(value)) {
       if ((Array.isArray(value) ? value.length : value.size) > (depth > 0 ? items : 0)) return {};
       const written = [...value].map((each) => this.#value(each, '', depth - 1, level));
@@ -142,11 +176,13 @@ export class ErrorWriter {
     }
     const fields = (keys: string[]) => Object.fromEntries(keys.map((key) => [key, this.#value(read(value, key), key, depth - 1, level)]));
     const simple = (keys: string[]) => keys.filter((key) => key in value && Object(read(value, key)) !== read(value, key));
-    if (CONTEXT.test(name)) return { part: fields(simple(['method', 'url'])) };
+    const prototype = Object.getPrototypeOf(value);
+    const isPlain = prototype === null || Object.getPrototypeOf(prototype) === null;
+    if (this.#isExact && !isPlain) throw TOO_LARGE;
+    if (!this.#isExact && CONTEXT.test(name)) return { part: fields(simple(['method', 'url'])) };
     const keys = Object.keys(value);
     if (depth <= 0 || keys.length > items) return { part: fields(simple(WELL_KNOWN)) };
-    const prototype = Object.getPrototypeOf(value);
-    if (prototype === null || Object.getPrototypeOf(prototype) === null) return { object: fields(keys) };
+    if (isPlain) return { object: fields(keys) };
     return { part: fields([...keys.filter((key) => !key.startsWith('_')), ...WELL_KNOWN.filter((key) => key in value)]) };
   }
 }
@@ -159,7 +195,7 @@ function isError(value: unknown): value is Error {
 function ownParts(error: CallError, length: number): StoredError {
   return {
     code: String(error.code).slice(0, 64),
-    message: cut(String(error.message), length),
+    message: safeMessage(String(error.message), length),
     ...(error instanceof PermanentError && { permanent: true }),
     ...(error instanceof RetryAfterError && { delay_ms: error.delayMs }),
     ...(error.ran !== 'yes' && { ran: error.ran }),
@@ -186,13 +222,12 @@ function read(value: object, key: string | symbol): unknown {
   }
 }
 
-function headersOf(value: object): TaggedValue {
+function keptHeaders(value: object): [string, string][] {
   const entries = value instanceof Map || !Object.keys(value).length ? [...(Object(value).entries?.() ?? [])] : Object.entries(value);
-  const kept = entries.filter(([name]) => KEPT_HEADER.test(name));
-  return { headers: Object.fromEntries(kept.map(([name, each]) => [name.toLowerCase(), safeText(String(each), 100)])) };
+  return entries.filter(([name]) => KEPT_HEADER.test(name)).map(([name, each]) => [name.toLowerCase(), String(each)]);
 }
 
-function safeText(text: string, length: number): string {
+function safeMessage(text: string, length: number): string {
   return cut(
     cut(text, 4 * MAX_BYTES).replace(IN_TEXT, (_, name = '') => `${name}***`),
     length,

@@ -23,6 +23,7 @@ const LIMITS: Limits[] = [
   { depth: 1, length: 200, items: 20 },
   { depth: 0, length: 100, items: 4 },
 ];
+const TRIES = [MAX_BYTES, 1000, 300, 0].flatMap((fieldBytes) => LIMITS.map((limits) => ({ limits, fieldBytes })));
 /** Promises and loggers ask any object for these. */
 const PROBES = ['then', 'toJSON', 'constructor', 'name', 'message', 'stack', 'cause', 'errors'];
 
@@ -33,9 +34,9 @@ export class UnrestorableError extends Error {
 
 /** Returns a JSON object of at most 4 KiB, with as much of whatever was thrown as fits. It never throws. */
 export function freeze(error: unknown): string {
-  for (const limits of [...LIMITS, undefined]) {
+  for (const { limits, fieldBytes } of [...TRIES, { limits: undefined, fieldBytes: 0 }]) {
     try {
-      const text = JSON.stringify(new ErrorWriter(limits).thrown(error));
+      const text = JSON.stringify(new ErrorWriter(limits, fieldBytes).thrown(error));
       if (Buffer.byteLength(text) <= MAX_BYTES) return text;
     } catch {
       // narrower limits read less of it
@@ -97,8 +98,9 @@ class ErrorReader {
     if (Array.isArray(data)) return data.map((each, index) => this.#value(each, `${path}[${index}]`));
     if (data.error) return this.#error(data.error);
     if (data.set) return new Set(data.set.map((each) => this.#value(each, path)));
+    if (data.map) return new Map(this.#value(data.map, path) as [unknown, unknown][]);
     if (data.object) return Object.fromEntries(this.#entries(data.object, path));
-    if (data.headers) return this.#headers(data, data.headers, path);
+    if (data.headers) return this.#headers(data, Object.fromEntries(this.#entries(data.headers, path)), path);
     const text = String(data.text);
     switch (data.type) {
       case 'undefined':
@@ -121,7 +123,7 @@ class ErrorReader {
   }
 
   /** Answers for the few headers that are known to hold no credentials. */
-  #headers(data: TaggedValue, kept: Record<string, string>, path: string): object {
+  #headers(data: TaggedValue, kept: Record<string, unknown>, path: string): object {
     const fields = { ...kept };
     const get = (name: string) => (KEPT_HEADER.test(name) ? (kept[name.toLowerCase()] ?? null) : this.#refuse(`${path}.${name}`));
     define(fields, 'get', get, false);
@@ -131,9 +133,11 @@ class ErrorReader {
 
   /** Stands for an object, such as a response, or for a value that was left out. It lets no handler go on with what it lacks. */
   #remnant(data: TaggedValue, fields: object, path: string, isAbsent: (key: string) => boolean): object {
+    const print = (hint?: string) => (hint === 'number' ? this.#refuse(path) : `<${path} of a stored error>`);
+    for (const key of [Symbol.toPrimitive, 'toString']) define(fields, key, print, false);
     const check = (key: string | symbol) => {
-      const isKnown = typeof key === 'symbol' ? key !== Symbol.iterator && key !== Symbol.toPrimitive : key in fields || isAbsent(key);
-      if (!isKnown && !(key === Symbol.toPrimitive && data.part)) this.#refuse(typeof key === 'symbol' ? path : `${path}.${key}`);
+      const isKnown = typeof key === 'symbol' ? key !== Symbol.iterator : key in fields || isAbsent(key);
+      if (!isKnown) this.#refuse(typeof key === 'symbol' ? path : `${path}.${key}`);
       return key;
     };
     const remnant = new Proxy(fields, { get: (_, key) => Reflect.get(fields, check(key)), has: (_, key) => check(key) in fields });
@@ -142,7 +146,9 @@ class ErrorReader {
   }
 
   #refuse(path: string): never {
-    throw this.#onMissing(`the handler uses ${path}, which was not stored: read it inside the step, and return or throw what you need`);
+    throw this.#onMissing(
+      `the handler uses ${path}, which was not stored: read it inside the step, and until the open jobs have ended, keep the catch with a default value`,
+    );
   }
 }
 

@@ -226,6 +226,27 @@ final class StepValuesTest {
     }
 
     @Test
+    void onlyAttemptOfAJobWaitsForAWorkerThatCanReadIt() {
+        work(scene.world.bob, 64, OLD);
+        work(scene.world.carol, 1, NEW);
+
+        for (JobHandle job : scene.jobs(scene.world.alice).submitAll(Collections.nCopies(20, JOB.attempts(1)))) {
+            assertThat(job.await(Duration.ofMinutes(1)).text()).isEqualTo("read");
+        }
+    }
+
+    @Test
+    void onlyAttemptThatNoWorkerCanReadFailsInTheEnd() {
+        work(scene.world.bob, 1, OLD);
+        work(scene.world.carol, 1, OLD);
+        JobHandle job = scene.submit(JOB.attempts(1));
+
+        scene.world.time.pass(Duration.ofMinutes(12));
+
+        assertThat(errorsOf(job)).containsExactly("invalid-input");
+    }
+
+    @Test
     void inputThatNoWorkerCanReadSoonFailsItsJob() {
         work(scene.world.bob, 16, OLD);
         work(scene.world.carol, 1, OLD);

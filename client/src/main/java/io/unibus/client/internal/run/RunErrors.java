@@ -150,10 +150,10 @@ final class RunErrors {
     /** Takes the error that ends the handler. Beside rivals, only a probe shows that it has not just ended sooner than before. */
     void checkEnd(Throwable error) {
         if (incomplete.isPresent() && causesOf(error).stream().anyMatch(NullPointerException.class::isInstance)) {
-            net.stick(
-                    "the stored error of '" + incomplete.get().stored + "' lacks "
-                            + String.join(", ", incomplete.get().missingFields)
-                            + ", and the handler has failed with a NullPointerException: read that inside the step, and return what you need");
+            net.stick("the stored error of '" + incomplete.get().stored + "' lacks "
+                    + String.join(", ", incomplete.get().missingFields)
+                    + ", and the handler has failed with a NullPointerException: read that inside the step,"
+                    + " and until the open jobs have ended, keep the catch with a default value");
         } else if (past.isMarked(Kind.PROBE) || !hasHadRivals) {
             behind(error).stream()
                     .filter(cause -> cause.isReplayed && !cause.isKeptRetry())

@@ -9,8 +9,9 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.run.JsonValues;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -20,7 +21,7 @@ import java.util.Set;
 final class UnreadJobs {
     private static final Set<String> CODES = Set.of(JsonValues.INVALID_INPUT, JsonValues.INVALID_VALUE);
 
-    /** The time after a failed attempt for which a job waits for the other workers. */
+    /** The time for which a job waits for the other workers. */
     private static final long PATIENCE_MILLIS = Duration.ofMinutes(10).toMillis();
 
     private static final long LEAST_PAUSE_MILLIS = 1_000;
@@ -32,9 +33,9 @@ final class UnreadJobs {
     private final String service;
     private final TakeRanks ranks;
 
-    /** The jobs that have lost an attempt here, oldest first. */
+    /** The jobs that this worker could not read, oldest first, with the time since which each waits for the others. */
     @GuardedBy("live")
-    private final Set<BinaryId> failedHere = new LinkedHashSet<>();
+    private final Map<BinaryId, Long> unreadHere = new LinkedHashMap<>();
 
     UnreadJobs(QueueLog log, String service, TakeRanks ranks) {
         this.log = log;
@@ -51,11 +52,15 @@ final class UnreadJobs {
         long now = log.host().runtime().millis();
         List<Long> failures =
                 attempt.held().map(job -> recentFailures(job, now)).orElse(List.of());
-        if (failures.isEmpty() || !isSpared(attempt) || failures.size() >= workers()) {
-            remember(attempt.job.id());
+        boolean isSpared = isSpared(attempt);
+        long first = remember(attempt.job.id(), now);
+        long waited = now - (failures.isEmpty() ? first : failures.get(failures.size() - 1));
+        if (!isSpared || waited >= PATIENCE_MILLIS || Math.max(1, failures.size()) >= workers()) {
+            synchronized (live) {
+                unreadHere.replace(attempt.job.id(), now);
+            }
             return false;
         }
-        long waited = now - failures.get(failures.size() - 1);
         long pause = Math.min(LONGEST_PAUSE_MILLIS, Math.max(LEAST_PAUSE_MILLIS, waited / 4));
         synchronized (live) {
             ranks.goLastFor(Duration.ofMillis(pause).plusSeconds(5));
@@ -79,18 +84,21 @@ final class UnreadJobs {
     /** Spares the last attempt too, since a service may have more workers than a job has attempts. */
     private boolean isSpared(QueueAttempt attempt) {
         synchronized (live) {
-            return failedHere.contains(attempt.job.id())
+            return unreadHere.containsKey(attempt.job.id())
                     || attempt.held()
                             .filter(job -> job.attempts() >= job.maxAttempts())
                             .isPresent();
         }
     }
 
-    private void remember(BinaryId job) {
+    /** Returns the time since which a job has waited for the other workers. */
+    private long remember(BinaryId job, long now) {
         synchronized (live) {
-            if (failedHere.add(job) && failedHere.size() > MAX_JOBS) {
-                failedHere.remove(failedHere.iterator().next());
+            long since = unreadHere.computeIfAbsent(job, id -> now);
+            if (unreadHere.size() > MAX_JOBS) {
+                unreadHere.remove(unreadHere.keySet().iterator().next());
             }
+            return since;
         }
     }
 

@@ -114,7 +114,9 @@ final class ErrorReader {
         for (String getter : base.getters()) {
             Optional<JsonObject> argument = stored.object(getter + "()");
             Object value = argument.isPresent() ? value(argument.get(), Object.class) : null;
-            if (value != null) {
+            if (MISSING.equals(value)) {
+                missingFields.add(nameOf(base.type(), getter + "()"));
+            } else if (value != null) {
                 arguments.put(getter, value);
             }
         }

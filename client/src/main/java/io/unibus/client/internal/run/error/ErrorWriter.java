@@ -6,7 +6,6 @@ import io.unibus.client.CallException;
 import io.unibus.client.internal.call.HandlerErrors;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.protocol.JsonWriter;
-import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -22,26 +22,33 @@ import org.jspecify.annotations.Nullable;
 final class ErrorWriter {
     static final int MAX_BYTES = 4_096;
 
-    private static final Pattern SECRET = Pattern.compile(
-            "auth(?!or(?!i[sz]))|token|secret|passw|pwd|credential|cookie|signature|dsn|(api|access|private).?key"
-                    + "|request.?(body|data)|header",
+    private static final Pattern CREDENTIAL = Pattern.compile(
+            "(passw(or)?d|secret|authorization|cookies?|credentials?|headers|(api|access|private|secret).?key"
+                    + "|(access|refresh|auth|api).?token)$",
             Pattern.CASE_INSENSITIVE);
     private static final Pattern CONTEXT =
-            Pattern.compile("request|config|options|settings|session|properties|^env", Pattern.CASE_INSENSITIVE);
+            Pattern.compile("(request|config|options|settings|session|properties|^env)$", Pattern.CASE_INSENSITIVE);
+    private static final Pattern IN_RESPONSE = Pattern.compile("response\\.", Pattern.CASE_INSENSITIVE);
     private static final Pattern IN_TEXT = Pattern.compile(
             "(?<=://)[^/\\s@'\"]+(?=@)|([?&][\\w-]{0,40}(?:key|token|secret|password|sig|signature|credential)="
                     + "|(?:secret|password|token|api_?key)['\"]: ?['\"])[^&\\s'\"]+",
             Pattern.CASE_INSENSITIVE);
     private static final int MESSAGE_LENGTH = 500;
+    private static final int FIELD_DEPTH = 12;
 
-    /** The most levels of errors and collections below the error, characters of a text, and items of a collection. */
+    /** The most levels below the error, characters of a message, and suppressed errors. */
     record Limits(int depth, int length, int items) {}
 
     private final Limits limits;
     private final ErrorClasses classes;
+
+    /** The most bytes of a field; 0 inside a field, which is measured as a whole. */
+    private final int fieldBytes;
+
     private int values;
 
-    ErrorWriter(Limits limits, ErrorClasses classes) {
+    ErrorWriter(Limits limits, int fieldBytes, ErrorClasses classes) {
+        this.fieldBytes = fieldBytes;
         this.limits = limits;
         this.classes = classes;
     }
@@ -58,10 +65,10 @@ final class ErrorWriter {
         int length = Math.max(limits.length(), level == 0 ? MESSAGE_LENGTH : 0);
         if (error instanceof CallException own) {
             json.field("code", own.code());
-            json.field("message", cut(own.getMessage(), length));
+            json.field("message", safe(own.getMessage(), length));
         } else if (error instanceof JobFailureException own) {
             json.field("code", own.code());
-            json.field("message", cut(String.valueOf(own.getMessage()), length));
+            json.field("message", safe(String.valueOf(own.getMessage()), length));
             own.delay()
                     .ifPresentOrElse(
                             delay -> json.field("delay_ms", delay.toMillis()), () -> json.field("permanent", true));
@@ -101,18 +108,31 @@ final class ErrorWriter {
                 if (!getter.equals("getMessage") && !getter.equals("getCause")) {
                     Optional<Object> value =
                             guarded(() -> base.type().getMethod(getter).invoke(error));
-                    fields.object(getter + "()", part -> value(value.orElse(null), "", level, part));
+                    fields.object(getter + "()", part -> field(value.orElse(null), getter, level, part));
                 }
             }
             guarded(() -> ErrorClasses.fieldsOf(error.getClass()))
                     .orElse(Map.of())
-                    .forEach((name, field) -> field(error, name, field, level, fields));
+                    .forEach((name, field) -> guarded(() -> Optional.ofNullable(FieldAccess.get(error, field)))
+                            .map(value -> value.map(each ->
+                                    name.equals("message") && each instanceof String text ? safe(text, length) : each))
+                            .ifPresent(value ->
+                                    fields.object(name, part -> field(value.orElse(null), name, level, part))));
         });
     }
 
-    private void field(Throwable error, String name, Field field, int level, JsonWriter json) {
-        guarded(() -> Optional.ofNullable(FieldAccess.get(error, field)))
-                .ifPresent(value -> json.object(name, part -> value(value.orElse(null), name, level, part)));
+    /** Writes a field unchanged, or leaves it out if it is too large. */
+    private void field(@Nullable Object value, String name, int level, JsonWriter json) {
+        if (fieldBytes == 0 || value instanceof Throwable) {
+            value(value, name, level, json);
+            return;
+        }
+        count();
+        Limits inside = new Limits(FIELD_DEPTH, limits.length(), limits.items());
+        Consumer<JsonWriter> whole = part -> new ErrorWriter(inside, 0, classes).value(value, name, 0, part);
+        if (guarded(() -> JsonWriter.object(whole::accept).length <= fieldBytes).orElse(false)) {
+            whole.accept(json);
+        }
     }
 
     private void value(@Nullable Object value, String name, int level, JsonWriter json) {
@@ -128,12 +148,17 @@ final class ErrorWriter {
             }
         } else if (value instanceof Number
                 || value instanceof Boolean
-                || !SECRET.matcher(name).find()) {
+                || !CREDENTIAL.matcher(name).find()) {
             PlainValues.typeOf(value)
                     .ifPresentOrElse(
                             type -> {
-                                json.field("type", type);
-                                json.field("text", safe(PlainValues.textOf(value), limits.length()));
+                                String text = PlainValues.textOf(value);
+                                if (text.length() <= MAX_BYTES
+                                        && !(IN_RESPONSE.matcher(name).find()
+                                                && IN_TEXT.matcher(text).find())) {
+                                    json.field("type", type);
+                                    json.field("text", text);
+                                }
                             },
                             () -> collection(value, name, level, json));
         }
@@ -146,16 +171,14 @@ final class ErrorWriter {
         }
         if (value instanceof Optional<?> optional) {
             json.object("optional", part -> value(optional.orElse(null), name, level + 1, part));
-        } else if (value instanceof Collection<?> items && items.size() <= limits.items()) {
+        } else if (value instanceof Collection<?> items) {
             json.field("type", value instanceof Set ? "Set" : "List");
-            json.array("items", items, (item, part) -> value(item, "", level + 1, part));
-        } else if (value instanceof Map<?, ?> map
-                && map.size() <= limits.items()
-                && !CONTEXT.matcher(name).find()) {
+            json.array("items", items, (item, part) -> value(item, name + ".", level + 1, part));
+        } else if (value instanceof Map<?, ?> map && !CONTEXT.matcher(name).find()) {
             json.field("type", "Map");
             json.array("items", map.entrySet(), (entry, pair) -> {
                 pair.object("key", part -> value(entry.getKey(), "", level + 1, part));
-                pair.object("value", part -> value(entry.getValue(), String.valueOf(entry.getKey()), level + 1, part));
+                pair.object("value", part -> value(entry.getValue(), name + "." + entry.getKey(), level + 1, part));
             });
         }
     }

@@ -19,6 +19,7 @@ public final class StoredErrors {
             new Limits(2, 200, 8),
             new Limits(1, 100, 2),
             new Limits(0, 100, 0));
+    private static final List<Integer> FIELD_BYTES = List.of(ErrorWriter.MAX_BYTES, 1_000, 300, 60);
 
     /**
      * A stored error that can be thrown again.
@@ -32,8 +33,9 @@ public final class StoredErrors {
     /** Returns a JSON object of at most 4 KiB, with as much of the error as fits. It never throws. */
     public static String freeze(Throwable error) {
         ErrorClasses classes = new ErrorClasses(Optional.empty());
-        return LIMITS.stream()
-                .flatMap(limits -> new ErrorWriter(limits, classes).write(error).stream())
+        return FIELD_BYTES.stream()
+                .flatMap(fieldBytes -> LIMITS.stream().map(limits -> new ErrorWriter(limits, fieldBytes, classes)))
+                .flatMap(writer -> writer.write(error).stream())
                 .findFirst()
                 .orElse("{\"unstored\":true}");
     }

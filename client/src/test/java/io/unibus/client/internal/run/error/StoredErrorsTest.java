@@ -24,6 +24,7 @@ import java.text.ParseException;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -99,6 +100,37 @@ final class StoredErrorsTest {
         assertThat(restored.missingFields())
                 .map(name -> name.replace("StoredErrorsTest$ResponseException.", ""))
                 .containsExactlyInAnyOrder("headers", "apiKey", "client");
+    }
+
+    static final class LinkException extends Exception {
+        final String url = String.valueOf("https://shop/pay?token=t1");
+        final String authorizationCode = String.valueOf("A1");
+        final List<Integer> ids = Collections.nCopies(80, 7);
+        final String page = "x".repeat(5_000);
+        final List<String> rows = Collections.nCopies(200, "x".repeat(40));
+        final Map<String, String> response = Map.of("next", "https://shop/?key=SECRET");
+    }
+
+    @Test
+    void plainFieldsComeBackUnchangedBesideThoseThatDoNotFit() throws Exception {
+        LinkException error = new LinkException();
+
+        Restored restored = again(error);
+
+        LinkException same = (LinkException) restored.error();
+        assertThat(List.of(same.url, same.authorizationCode, same.ids)).isEqualTo(List.of(error.url, "A1", error.ids));
+        assertThat(restored.missingFields())
+                .map(name -> name.replace("StoredErrorsTest$LinkException.", ""))
+                .containsExactlyInAnyOrder("page", "rows", "response");
+    }
+
+    @Test
+    void messageOfAnOwnErrorIsRedacted() throws Exception {
+        String message = "https://shop/?key=SECRET";
+
+        assertThat(again(new CallException("gone", message)).error()).hasMessage("https://shop/?key=***");
+        assertThat(again(JobFailureException.permanent("gone", message)).error())
+                .hasMessage("https://shop/?key=***");
     }
 
     @Test
