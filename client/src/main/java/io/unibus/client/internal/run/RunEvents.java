@@ -137,7 +137,7 @@ final class RunEvents {
 
     /**
      * Finds out whether the thread of an operation may have timed another thread. It has not if it has just had an outcome, or has just
-     * been started by the handler, or if it may do a part of an open step.
+     * been started by the handler, or if it may do a part of a step of the handler.
      */
     private void noteLooseThread(RunOperation operation) {
         long lastOfThread = lastAges.getOrDefault(operation.thread, lastAges.getOrDefault(handler, 0L));
@@ -147,7 +147,10 @@ final class RunEvents {
                 && operation.begunAt - lastOfThread >= LATE_MILLIS
                 && hasSeveralLooseThreads
                 && open.in(RunOperation.State.STARTED)
-                        .noneMatch(step -> step.kind == RunOperation.Kind.STEP && (!step.isLoose || step.hasThreads));
+                        .noneMatch(step -> step.kind == RunOperation.Kind.STEP && !step.isLoose);
+        // A race on another thread may have it inside. As a prompt beginning, it then neither holds that race nor makes
+        // the job stuck.
+        operation.isPrompt = isLate && open.all().anyMatch(step -> step.hasThreads);
         operation.lateAfter = isLate ? last.orElseThrow().operation().id : "";
     }
 

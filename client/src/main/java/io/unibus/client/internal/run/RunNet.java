@@ -160,7 +160,7 @@ final class RunNet {
         }
         boolean lacksOnlyLate = past.firstBinding().isEmpty();
         boolean isAccepted = followsIndependent && isAccepted();
-        if (lacksOnlyLate && (!hasHurriedThread || isAccepted)) {
+        if (lacksOnlyLate && (!hasHurriedThread || isAccepted || (past.isPaced() && !past.lacksLateForSure()))) {
             events.excuseLate();
         } else if (isAccepted && isExact()) {
             leaveOut(past.bindingIds());

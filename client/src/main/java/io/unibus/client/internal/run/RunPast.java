@@ -280,6 +280,11 @@ final class RunPast {
         return late.values().stream().findFirst();
     }
 
+    /** Returns whether a late step is missing that no step around it can explain. */
+    boolean lacksLateForSure() {
+        return late.values().stream().anyMatch(step -> !step.beginning.isPrompt());
+    }
+
     List<String> bindingIds() {
         return binding.values().stream().map(operation -> operation.id).toList();
     }
