@@ -580,7 +580,7 @@ class TriesTest(JobTest):
         for is_fixed, seconds, number in (False, 0, 6), (False, 31, 6), (False, 32, 7), (False, 96, 8), (True, 96, 12), (False, DAY, 19):
             tries = StepTries(19, 1)
             tries.count(FailedTry(5, 0, 16_000, is_fixed, 4, is_replayed=True), seconds * 1000, follows_failed_attempt=False)
-            failed = tries.fail(None, 0)
+            failed = tries.fail(unibus.RetryAfterError("busy", "as planned", 16) if is_fixed else None, 0)
             self.assertEqual(failed and (failed.number, failed.needs_save), (number, False))
 
     @asynchronous

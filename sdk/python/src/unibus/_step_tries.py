@@ -11,7 +11,8 @@ from ._errors import PermanentError, RetryAfterError
 from ._failures import chosen_error, is_wrong_argument
 
 _MOST_ATTEMPTS = 1000
-_MOST_SAVES = 5  # each takes one of the job's steps
+_FIRST_SAVES = 5  # each takes one of the job's steps
+_MOST_SAVES = 20  # with those of the pauses that would mislead the clock
 _HOUR_MS = 3_600_000
 _LONGEST_PAUSE_MS = 3650 * 24 * _HOUR_MS
 _LONG_PAUSE_MS = 5000  # a job parks during such a pause
@@ -29,6 +30,7 @@ class FailedTry:
     saves: int
     """Counts the earlier saves of this step's tries."""
     is_replayed: bool = False
+    needs_save: bool = False
 
     @staticmethod
     def read(text: str) -> FailedTry | None:
@@ -44,10 +46,6 @@ class FailedTry:
         fixed = {"fixed": True} if self.is_fixed else {}
         data = {"try": self.number, "until": self.until_ms, "pause": self.pause_ms, **fixed, "parked": self.saves}
         return json.dumps(data, separators=(",", ":"))
-
-    @property
-    def needs_save(self) -> bool:
-        return not self.is_replayed and self.saves < _MOST_SAVES
 
     @property
     def has_long_pause(self) -> bool:
@@ -72,6 +70,7 @@ class StepTries:
         self._backoff_ms = _wire.millis(backoff) or 0
         self._number = 1
         self._saves = 0
+        self._fixed_ms: int | None = None  # the pause of the last saved try, if its error has given that
 
     @property
     def has_next(self) -> bool:
@@ -82,10 +81,12 @@ class StepTries:
         if last.is_replayed and follows_failed_attempt:
             self._number, self._saves = 1, 0
             return
-        self._number, self._saves = last.number + 1, last.saves + (last.is_replayed or last.has_long_pause)
-        if last.is_replayed and self._saves >= _MOST_SAVES:  # later tries were not saved, so only the clock tells of them
+        self._number, self._saves = last.number + 1, last.saves + (last.is_replayed or (last.needs_save and last.has_long_pause))
+        if last.is_replayed or last.needs_save:
+            self._fixed_ms = last.pause_ms if last.is_fixed else None
+        if last.is_replayed and self._saves >= _FIRST_SAVES:  # later tries were not saved, so only the clock tells of them
             due_ms = last.until_ms
-            while self.has_next and (due_ms := due_ms + (last.pause_ms if last.is_fixed else self._backoff())) <= now_ms:
+            while self.has_next and (due_ms := due_ms + self._assumed_pause()) <= now_ms:
                 self._number += 1
 
     def fail(self, error: BaseException | None, now_ms: int) -> FailedTry | None:
@@ -95,7 +96,14 @@ class StepTries:
             return None
         asked = chosen.delay * 1000 if isinstance(chosen, RetryAfterError) else None
         pause_ms = math.ceil(max(0, min(_LONGEST_PAUSE_MS, self._backoff() if asked is None else asked)))
-        return FailedTry(self._number, now_ms + pause_ms, pause_ms, asked is not None, self._saves)
+        assumed_ms = self._assumed_pause()
+        misleads_clock = pause_ms > 2 * assumed_ms or assumed_ms > 2 * pause_ms
+        needs_save = self._saves < (_MOST_SAVES if misleads_clock else _FIRST_SAVES)
+        return FailedTry(self._number, now_ms + pause_ms, pause_ms, asked is not None, self._saves, needs_save=needs_save)
+
+    def _assumed_pause(self) -> int:
+        """Returns the pause that a replay assumes after this try, unless the try is saved."""
+        return self._backoff() if self._fixed_ms is None else self._fixed_ms
 
     def _backoff(self) -> int:
         return min(self._backoff_ms << max(self._number - 1, 0), max(self._backoff_ms, _HOUR_MS))

@@ -29,8 +29,10 @@ export class RunErrors {
   readonly #past: RunPast;
   readonly #events: RunEvents;
   readonly #order: RunOrder;
-  /** The highest number of a binding operation that has ended inside each step, and in the run as a whole. */
-  readonly #lastEnded = new Map<RunOperation | undefined, number>();
+  /** The highest number of a binding operation that has begun inside each step. */
+  readonly #lastBegun = new Map<RunOperation, number>();
+  /** The highest number of a binding operation that has ended. */
+  #lastEnded = 0;
   /** Each error stays until its step is tried again. */
   #thrown: Thrown[] = [];
   #begun = 0;
@@ -49,7 +51,9 @@ export class RunErrors {
     this.#begun = operation.number;
     if (this.#thrown.length === 0) return;
     this.#thrown = this.#thrown.filter(({ step }) => step.stored !== operation.stored);
-    if (operation.binds && this.#events.isNoting) this.#thrown.at(-1)?.followers.push(operation);
+    if (!operation.binds || !this.#events.isNoting) return;
+    this.#thrown.at(-1)?.followers.push(operation);
+    if (!this.#past.isOld(operation.id)) for (const step of operation.outer) this.#lastBegun.set(step, operation.number);
   }
 
   onClose(operation: RunOperation, outcome: Outcome): void {
@@ -58,15 +62,13 @@ export class RunErrors {
     if (outcome.kind === 'fail') {
       if (operation.kind === 'step' && 'error' in outcome) this.#onError(operation, outcome.error);
     } else if (this.#thrown.length > 0 && operation.binds && !this.#past.isOld(operation.id)) {
-      for (const around of [undefined, ...operation.outer]) {
-        this.#lastEnded.set(around, Math.max(this.#lastEnded.get(around) ?? 0, operation.number));
-      }
+      this.#lastEnded = Math.max(this.#lastEnded, operation.number);
     }
   }
 
   /** Returns whether another try of a step could repeat the work of an inner step beside its fallback. */
   hasFinalErrorInside(outer: RunOperation): boolean {
-    return this.#thrown.some(({ step, begun }) => step.outer.includes(outer) && begun < (this.#lastEnded.get(outer) ?? 0));
+    return this.#thrown.some(({ step, begun }) => step.outer.includes(outer) && begun < (this.#lastBegun.get(outer) ?? 0));
   }
 
   /** Takes the end of the handler. Beside rivals, only a probe shows that it has not just ended sooner than before. */
@@ -92,7 +94,7 @@ export class RunErrors {
   }
 
   #judge(behind: readonly Thrown[], hasProbed: boolean, isFatal: boolean): void {
-    const isFollowed = ({ begun }: Thrown) => begun < (this.#lastEnded.get(undefined) ?? 0) && !this.#order.hasHadRivals;
+    const isFollowed = ({ begun }: Thrown) => begun < this.#lastEnded && !this.#order.hasHadRivals;
     const final = behind.find((each) => !each.isKeptRetry && (isFollowed(each) || (each.isReplayed && hasProbed)));
     const cure = 'since other steps have run after it. If they do not depend on it, mark them as independent';
     const repeated = this.#repeated ?? this.#events.repeatedTimeOut;

@@ -25,6 +25,7 @@ export class RunPast {
   readonly #used = new Set<string>();
   /** The places of the events that have yet to happen again, in their order. */
   readonly #awaited: number[] = [];
+  readonly #fallbacks: Set<string>;
   #void: Set<string>;
   /** Spares deriving a name for each open step after each change. */
   #mayHaveFailures = false;
@@ -37,6 +38,7 @@ export class RunPast {
       const outer = this.beginning(id)?.outer;
       if (outer) this.#inner.set(outer, (this.#inner.get(outer) ?? new Set()).add(id));
     }
+    this.#fallbacks = this.#fallbackIds();
     this.#void = this.#voidIds();
     this.#await((id) => !this.#void.has(id));
   }
@@ -284,7 +286,22 @@ export class RunPast {
 
   #mayHaveActed(id: string): boolean {
     const begin = this.beginning(id);
-    return begin !== undefined && !(begin.role === 'free' || this.isClosedAs(id, 'fail') || this.onlyListens(begin));
+    if (begin === undefined || begin.role === 'free' || this.onlyListens(begin)) return false;
+    return this.#fallbacks.has(id) || !this.isClosedAs(id, 'fail');
+  }
+
+  /** Returns the first tries that began after the handler had given up another operation in the same step, or outside of all. */
+  #fallbackIds(): Set<string> {
+    const { begins } = this.#notes;
+    const [fallbacks, names, givenUp] = [new Set<string>(), new Set<string>(), new Map<string, number>()];
+    for (const [id, place] of begins) {
+      const { outer, role } = this.event(place);
+      const first = givenUp.get(outer ?? '') ?? Infinity;
+      if (role === 'binds' && first < place && !names.has(nameIn(id))) fallbacks.add(id);
+      names.add(nameIn(id));
+      if (this.isGivenUp(id) && !begins.has(nextTry(id))) givenUp.set(outer ?? '', Math.min(first, this.placeOfClosing(id) ?? first));
+    }
+    return fallbacks;
   }
 
   #wasTriedAgain(id: string): boolean {

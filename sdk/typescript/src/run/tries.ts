@@ -3,13 +3,15 @@ import { isWrongArgument } from '../failures.js';
 
 export const MAX_ATTEMPTS = 1000;
 /** Each save takes one of the job's steps. */
-const MAX_SAVES = 5;
+const FIRST_SAVES = 5;
+/** Includes the saves of the pauses that would mislead the clock. */
+const MAX_SAVES = 20;
 const HOUR_MS = 3_600_000;
 const LONGEST_PAUSE_MS = 3650 * 24 * HOUR_MS;
 /** A job parks during such a pause. */
 const LONG_PAUSE_MS = 5000;
 
-type TryFields = Pick<FailedTry, 'number' | 'untilMs' | 'pauseMs' | 'isFixed' | 'saves' | 'isReplayed'>;
+type TryFields = Pick<FailedTry, 'number' | 'untilMs' | 'pauseMs' | 'isFixed' | 'saves' | 'isReplayed' | 'needsSave'>;
 
 /** A try that another follows. Its `fail` holds this in place of an error, and no handler sees it. */
 export class FailedTry {
@@ -21,6 +23,7 @@ export class FailedTry {
   /** Counts the earlier saves of this step's tries. */
   readonly saves: number;
   readonly isReplayed: boolean;
+  readonly needsSave: boolean;
 
   constructor(fields: TryFields) {
     this.number = fields.number;
@@ -29,6 +32,7 @@ export class FailedTry {
     this.isFixed = fields.isFixed;
     this.saves = fields.saves;
     this.isReplayed = fields.isReplayed;
+    this.needsSave = fields.needsSave;
   }
 
   /** Returns nothing for the text of an error. */
@@ -36,7 +40,7 @@ export class FailedTry {
     try {
       const { try: number, until: untilMs, pause: pauseMs, fixed, parked: saves } = JSON.parse(text);
       if (![number, untilMs, pauseMs, saves].every(Number.isSafeInteger)) return undefined;
-      return new FailedTry({ number, untilMs, pauseMs, isFixed: Boolean(fixed), saves, isReplayed: true });
+      return new FailedTry({ number, untilMs, pauseMs, isFixed: Boolean(fixed), saves, isReplayed: true, needsSave: false });
     } catch {
       return undefined;
     }
@@ -45,10 +49,6 @@ export class FailedTry {
   get text(): string {
     const { number, untilMs, pauseMs, isFixed, saves } = this;
     return JSON.stringify({ try: number, until: untilMs, pause: pauseMs, fixed: isFixed || undefined, parked: saves });
-  }
-
-  get needsSave(): boolean {
-    return !this.isReplayed && this.saves < MAX_SAVES;
   }
 
   get hasLongPause(): boolean {
@@ -67,6 +67,8 @@ export class StepTries {
   readonly #backoffMs: number;
   #number = 1;
   #saves = 0;
+  /** The pause of the last saved try, if its error has given that. */
+  #fixedMs: number | undefined;
 
   constructor(attempts = 1, backoffMs = 1000) {
     this.#attempts = attempts;
@@ -84,11 +86,12 @@ export class StepTries {
       return;
     }
     this.#number = last.number + 1;
-    this.#saves = last.saves + Number(last.isReplayed || last.hasLongPause);
-    if (!last.isReplayed || this.#saves < MAX_SAVES) return;
+    this.#saves = last.saves + Number(last.isReplayed || (last.needsSave && last.hasLongPause));
+    if (last.isReplayed || last.needsSave) this.#fixedMs = last.isFixed ? last.pauseMs : undefined;
+    if (!last.isReplayed || this.#saves < FIRST_SAVES) return;
     // Later tries were not saved, so only the clock tells of them.
     for (let dueMs = last.untilMs; this.hasNext; this.#number++) {
-      dueMs += last.isFixed ? last.pauseMs : this.#backoff();
+      dueMs += this.#assumedPause();
       if (dueMs > nowMs) return;
     }
   }
@@ -97,7 +100,15 @@ export class StepTries {
   fail(error: unknown, nowMs: number): FailedTry {
     const isFixed = error instanceof RetryAfterError;
     const pauseMs = Math.ceil(Math.min(isFixed ? error.delayMs : this.#backoff(), LONGEST_PAUSE_MS));
-    return new FailedTry({ number: this.#number, untilMs: nowMs + pauseMs, pauseMs, isFixed, saves: this.#saves, isReplayed: false });
+    const [number, saves, assumedMs] = [this.#number, this.#saves, this.#assumedPause()];
+    const misleadsClock = pauseMs > 2 * assumedMs || assumedMs > 2 * pauseMs;
+    const needsSave = saves < (misleadsClock ? MAX_SAVES : FIRST_SAVES);
+    return new FailedTry({ number, untilMs: nowMs + pauseMs, pauseMs, isFixed, saves, isReplayed: false, needsSave });
+  }
+
+  /** Returns the pause that a replay assumes after this try, unless the try is saved. */
+  #assumedPause(): number {
+    return this.#fixedMs ?? this.#backoff();
   }
 
   #backoff(): number {

@@ -13,10 +13,8 @@ import java.util.Optional;
  * @param saves the number of earlier saves of this step's tries
  * @param isReplayed whether an earlier run has noted it
  */
-record FailedTry(long number, long until, long pause, boolean isFixed, long saves, boolean isReplayed) {
-    /** Each save takes one of the job's steps. */
-    static final int MAX_SAVES = 5;
-
+record FailedTry(
+        long number, long until, long pause, boolean isFixed, long saves, boolean isReplayed, boolean needsSave) {
     /** A job parks during such a pause. */
     private static final long LONG_PAUSE = 5_000;
 
@@ -33,7 +31,8 @@ record FailedTry(long number, long until, long pause, boolean isFixed, long save
                     json.requiredLong("pause"),
                     json.bool("fixed").orElse(false),
                     json.requiredLong("parked"),
-                    /* isReplayed= */ true));
+                    /* isReplayed= */ true,
+                    /* needsSave= */ false));
         } catch (MalformedException e) {
             return Optional.empty();
         }
@@ -42,10 +41,6 @@ record FailedTry(long number, long until, long pause, boolean isFixed, long save
     String text() {
         return "{\"try\":" + number + ",\"until\":" + until + ",\"pause\":" + pause + (isFixed ? ",\"fixed\":true" : "")
                 + ",\"parked\":" + saves + "}";
-    }
-
-    boolean needsSave() {
-        return !isReplayed && saves < MAX_SAVES;
     }
 
     boolean hasLongPause() {

@@ -89,6 +89,9 @@ final class RunErrors {
         thrown.remove(operation.stored);
         if (operation.binds() && !events.isStopped()) {
             latest.filter(Thrown::isKeptRetry).ifPresent(error -> error.followers.add(operation.id));
+            if (!past.isOld(operation.id)) {
+                operation.outer.forEach(step -> step.lastBegunInside = operation.number);
+            }
         }
     }
 
@@ -116,7 +119,6 @@ final class RunErrors {
             add(new Thrown(operation, past.is(operation.id, PastOperation::hasError), begun));
         } else if (operation.binds() && !operation.hasFailed() && !past.isOld(operation.id)) {
             lastEnded = Math.max(lastEnded, operation.number);
-            operation.outer.forEach(step -> step.lastEndedInside = Math.max(step.lastEndedInside, operation.number));
         }
     }
 
@@ -144,7 +146,7 @@ final class RunErrors {
     /** Returns whether another try of a step could repeat the work of an inner step beside its fallback. */
     boolean hasFinalErrorInside(RunOperation step) {
         return thrown.values().stream()
-                .anyMatch(error -> error.step.outer.contains(step) && error.begun < step.lastEndedInside);
+                .anyMatch(error -> error.step.outer.contains(step) && error.begun < step.lastBegunInside);
     }
 
     /** Takes the error that ends the handler. Beside rivals, only a probe shows that it has not just ended sooner than before. */

@@ -79,8 +79,8 @@ final class RunOperation {
     /** True while a probe withholds its noted error. */
     boolean isDeferred;
 
-    /** The highest number of a binding operation that has ended inside it. */
-    int lastEndedInside;
+    /** The highest number of a binding operation that has begun inside it. */
+    int lastBegunInside;
 
     /** Completes when its thread may go on. */
     CompletableFuture<Boolean> turn = new CompletableFuture<>();

@@ -40,6 +40,9 @@ final class RunPast {
     /** The ids whose events do not count. */
     private final Set<String> voided = new HashSet<>();
 
+    /** The first tries that began after the handler had given up another operation in the same step, or outside of all. */
+    private final Set<String> fallbacks = new HashSet<>();
+
     /** The beginnings and closings that have not happened again, by their places. */
     private final NavigableMap<Integer, PastOperation> awaited = new TreeMap<>();
 
@@ -61,12 +64,29 @@ final class RunPast {
         all().filter(operation -> !operation.beginning.outer().isEmpty())
                 .forEach(operation -> inner.computeIfAbsent(operation.beginning.outer(), first -> new ArrayList<>())
                         .add(operation.id));
+        findFallbacks();
         voided.addAll(voidIds());
         all().filter(operation -> !voided.contains(operation.id)).forEach(this::await);
     }
 
     private Stream<PastOperation> all() {
         return notes.operations.values().stream();
+    }
+
+    private void findFallbacks() {
+        Set<String> names = new HashSet<>();
+        Map<String, Integer> givenUp = new HashMap<>();
+        for (PastOperation operation : notes.operations.values()) {
+            String outer = operation.beginning.outer();
+            if (names.add(operation.name())
+                    && operation.role == Role.BINDS
+                    && givenUp.getOrDefault(outer, PastOperation.NONE) < operation.from) {
+                fallbacks.add(operation.id);
+            }
+            if (operation.isGivenUp() && notes.nextTryOf(operation).isEmpty()) {
+                givenUp.merge(outer, operation.to, Math::min);
+            }
+        }
     }
 
     /** Returns the ids inside the steps that do no work, and the tries without an error whose step a later one has stored. */
@@ -120,7 +140,9 @@ final class RunPast {
     }
 
     private boolean mayHaveActed(PastOperation operation) {
-        return operation.role != Role.FREE && !operation.isClosedBy(Kind.FAIL) && !listens(operation);
+        return operation.role != Role.FREE
+                && (fallbacks.contains(operation.id) || !operation.isClosedBy(Kind.FAIL))
+                && !listens(operation);
     }
 
     /** Returns whether an operation is a question or a wait for a signal, by which a job does not act. */

@@ -8,9 +8,16 @@ import java.util.Optional;
 final class StepTries {
     private static final long HOUR = Duration.ofHours(1).toMillis();
 
+    /** Each save takes one of the job's steps. */
+    private static final int FIRST_SAVES = 5;
+
+    /** Includes the saves of the pauses that would mislead the clock. */
+    private static final int MAX_SAVES = 20;
+
     private final StepOption option;
     private long number = 1;
     private long saves;
+    private Optional<FailedTry> lastSaved = Optional.empty();
 
     StepTries(StepOption option) {
         this.option = option;
@@ -28,22 +35,28 @@ final class StepTries {
             return;
         }
         number = Math.max(0, last.number()) + 1;
-        saves = last.saves() + (last.isReplayed() || last.hasLongPause() ? 1 : 0);
-        if (last.isReplayed() && saves >= FailedTry.MAX_SAVES) { // only the clock tells of the later tries
-            for (long due = last.until() + pauseLike(last); hasNext() && due <= now; due += pauseLike(last)) {
+        saves = last.saves() + (last.isReplayed() || (last.needsSave() && last.hasLongPause()) ? 1 : 0);
+        if (last.isReplayed() || last.needsSave()) {
+            lastSaved = Optional.of(last);
+        }
+        if (last.isReplayed() && saves >= FIRST_SAVES) { // only the clock tells of the later tries
+            for (long due = last.until() + assumedPause(); hasNext() && due <= now; due += assumedPause()) {
                 number++;
             }
         }
     }
 
-    private long pauseLike(FailedTry last) {
-        return last.isFixed() ? last.pause() : backoff();
+    /** Returns the pause that a replay assumes after this try, unless the try is saved. */
+    private long assumedPause() {
+        return lastSaved.filter(FailedTry::isFixed).map(FailedTry::pause).orElseGet(this::backoff);
     }
 
     /** Takes the failure of a try that has a next one, with the pause for which its error has asked. */
     FailedTry fail(Optional<Duration> asked, long now) {
         long pause = asked.map(Duration::toMillis).orElseGet(this::backoff);
-        return new FailedTry(number, now + pause, pause, asked.isPresent(), saves, /* isReplayed= */ false);
+        boolean misleadsClock = pause > 2 * assumedPause() || assumedPause() > 2 * pause;
+        boolean needsSave = saves < (misleadsClock ? MAX_SAVES : FIRST_SAVES);
+        return new FailedTry(number, now + pause, pause, asked.isPresent(), saves, /* isReplayed= */ false, needsSave);
     }
 
     private long backoff() {
