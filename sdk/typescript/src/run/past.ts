@@ -160,12 +160,6 @@ export class RunPast {
     return [...this.#loose.values()].some((other) => other >= first);
   }
 
-  /** Also counts the steps that began before its closing, as the fallback after a native time-out does. */
-  hasLooseRival(id: string): boolean {
-    const begin = this.#notes.begins.get(id) ?? 0;
-    return [...this.#loose.values()].some((other) => other > begin);
-  }
-
   /** Returns whether an old worker has run the job since an operation began. */
   isOld(id: string): boolean {
     return (this.#notes.begins.get(id) ?? this.#notes.bindsFrom) < this.#notes.bindsFrom;

@@ -190,7 +190,7 @@ export class RunReplay {
   #hasTimedOut({ id }: RunOperation): boolean {
     const past = this.#past;
     const place = past.firstMissed(id);
-    if (place === undefined || past.hasLooseRival(id)) return false;
+    if (place === undefined || past.hasLooseFollower(id)) return false;
     return !past.closing(id) || (past.isClosedAs(id, 'end') && mayFollowTimer(past.event(place)));
   }
 
