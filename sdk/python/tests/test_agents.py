@@ -232,6 +232,25 @@ class ToolTest(FakeTest):
         self.assertEqual(await self.states(), ["failed"] * 3)
 
     @asynchronous
+    async def test_tool_is_not_tried_again_after_a_fallback_inside_it(self) -> None:
+        calls: list[str] = []
+
+        def card() -> None:
+            calls.append("card")
+            raise ConnectionError
+
+        async def pay() -> None:
+            job = current_turn().job
+            try:
+                await job.step("card", card)
+            except ConnectionError:
+                await job.step("invoice", lambda: calls.append("invoice"))
+            raise unibus.RetryAfterError("busy", "The mail server is busy.", 1)
+
+        result = await self.job.run(using(pay))
+        self.assertEqual((result.text, calls), ("Error: The mail server is busy.", ["card", "invoice"]))
+
+    @asynchronous
     async def test_only_the_log_has_the_text_of_an_exception(self) -> None:
         class Panic(BaseException):
             pass

@@ -156,6 +156,22 @@ test('the model learns the outcome of a tool, whatever that returns or throws', 
   ]);
 });
 
+test('a tool is not tried again after a fallback inside it', async () => {
+  const calls: string[] = [];
+  const card = () => {
+    calls.push('card');
+    throw new Error('declined');
+  };
+  const pay = async () => {
+    const { job } = currentTurn();
+    await job.step('card', card).catch(() => job.step('invoice', () => calls.push('invoice')));
+    throw new RetryAfterError('busy', 'The mail server is busy.', 1000);
+  };
+
+  assert.deepEqual(await resultsOf(new FakeJob(''), pay), ['Error: The mail server is busy.']);
+  assert.deepEqual(calls, ['card', 'invoice']);
+});
+
 test('only the log has the text of an error that a tool has not chosen', async (t) => {
   const warn = t.mock.method(console, 'warn', () => {});
   class PoolError extends Error {}

@@ -44,7 +44,7 @@ export async function patientStep<T>(context: TurnContext, name: string, work: (
       const retry = policy.retryAfter(error);
       if (!retry) throw error;
       const pauseMs = backoff.next(retry.delayMs);
-      if (pauseMs === undefined) throw policy.giveUp(retry);
+      if (pauseMs === undefined || !host.currentRun().mayRepeatCaller()) throw policy.giveUp(retry);
       if (++retries === 1) host.currentRun().warn(`tries '${name}' again for up to ten minutes: ${retry.message}`);
       void job.progress(`${name} was delayed by ${retry.code}`);
       await host.pause(pauseMs);

@@ -142,6 +142,12 @@ export class StepRun {
     return failed;
   }
 
+  /** Is false if an error inside the calling step is final, so that another try would work beside its fallback. */
+  mayRepeatCaller(): boolean {
+    const step = this.#outer().findLast(({ isOver }) => !isOver);
+    return !(step && this.#errors.hasFinalErrorInside(step));
+  }
+
   /** Begins a wait or a spawn. */
   wait<T>(name: string, kind: Exclude<OperationKind, 'step' | 'pause'>, poll: (stored: string) => Promise<Poll<T>>): Promise<T> {
     return this.#begin(name, kind, async (operation) => {

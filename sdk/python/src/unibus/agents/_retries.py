@@ -42,7 +42,9 @@ class PatientStep:
                 continue
 
     async def retry_if_patient(self, least_delay: float, reason: str) -> None:
-        """Pauses and ends this try, or returns if the time is used up. The work calls it, so the job does not park meanwhile."""
+        """Pauses and ends this try, or returns if no other may follow. The work calls it, so the job does not park meanwhile."""
+        if not self._run.may_repeat_caller():
+            return
         job, now = self._run.job, time.monotonic()
         if self._busy_since is None:
             self._busy_since = now
