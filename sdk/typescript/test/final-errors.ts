@@ -8,7 +8,7 @@ import { open, SMALL, test } from './fixture.js';
 
 const FINAL =
   "The error of the step 'ship' is final, since other steps have run after it. " +
-  'If they do not depend on it, mark them as independent, and retry the job.';
+  'If they do not depend on it, mark them as independent, and retry the job. If they do, as an undo does, submit a new job.';
 
 function saga(effects: Effects, independent = false): (job: WorkerJob) => Promise<void> {
   return async ({ step }) => {

@@ -100,7 +100,8 @@ export class RunErrors {
     const repeated = this.#repeated ?? this.#events.repeatedTimeOut;
     this.isFinal = final !== undefined;
     if (final) {
-      this.advice = `The error of the step '${final.step.stored}' is final, ${cure}, and retry the job.`;
+      const otherwise = 'If they do, as an undo does, submit a new job.';
+      this.advice = `The error of the step '${final.step.stored}' is final, ${cure}, and retry the job. ${otherwise}`;
     } else if (hasProbed && repeated && !this.#fresh && !isFatal) {
       this.advice = `The step '${repeated}' is not tried again after its error or time-out, ${cure}.`;
     }

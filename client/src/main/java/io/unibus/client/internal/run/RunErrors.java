@@ -200,7 +200,8 @@ final class RunErrors {
                 .map(error -> new RunAdvice(
                         "The error of the step '" + error.step.stored
                                 + "' is final, since other steps have run after it."
-                                + " If they do not depend on it, mark them as independent, and retry the job.",
+                                + " If they do not depend on it, mark them as independent, and retry the job."
+                                + " If they do, as an undo does, submit a new job.",
                         /* isFinal= */ true))
                 .or(() -> repeated.filter(step -> hasProbed && fresh.isEmpty())
                         .map(step -> new RunAdvice(
