@@ -130,7 +130,7 @@ final class ErrorWriter {
         count();
         Limits inside = new Limits(FIELD_DEPTH, limits.length(), limits.items());
         Consumer<JsonWriter> whole = part -> new ErrorWriter(inside, 0, classes).value(value, name, 0, part);
-        if (guarded(() -> JsonWriter.object(whole::accept).length <= fieldBytes).orElse(false)) {
+        if (guarded(() -> JsonWriter.object(whole).length <= fieldBytes).orElse(false)) {
             whole.accept(json);
         }
     }
