@@ -20,6 +20,8 @@ import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -229,14 +231,8 @@ final class RunHostTest {
         assertThat(cancelled).containsExactly(true);
     }
 
-    @Test
-    void saveWaitsForSpaceInAFullQueue() {
-        JobHandle job = replayAfter((run, host) -> {
-            world.bob.process().await(() -> false, Duration.ofMinutes(1));
-            IntStream.range(0, 7).forEach(i -> run.storeStep("part " + i, MessageType.BYTES, new byte[800 << 10]));
-            host.note(failures(1_000));
-            host.save(List.of());
-        });
+    /** Fills most of the queue with jobs that sleep, and lets two minutes pass. */
+    private List<JobHandle> fillQueue() {
         List<JobHandle> ballast = new ArrayList<>();
         for (int i = 0; i < 62; i++) {
             ballast.add(scene.submit(JobRequest.to("ballast")));
@@ -246,6 +242,44 @@ final class RunHostTest {
             run.sleep("nap", LONG.plus(LONG));
         });
         world.time.pass(Duration.ofMinutes(2));
+        return ballast;
+    }
+
+    @Test
+    void stepDoesNotOvertakeOneThatWaitsForSpaceWithItsEvents() {
+        AtomicBoolean isFull = new AtomicBoolean();
+        JobHandle job = start((run, host) -> {
+            world.bob.process().await(() -> false, Duration.ofMinutes(1));
+            Runnable storeParts = () -> {
+                for (int i = 0; !isFull.get(); i++) {
+                    host.note(List.of(failure(i)));
+                    run.storeStep("part " + i, MessageType.BYTES, new byte[800 << 10]);
+                }
+            };
+            CompletableFuture<Void> parts = CompletableFuture.runAsync(storeParts, host.threads()::start);
+            world.bob.process().await(() -> false, Duration.ofSeconds(30));
+            isFull.set(true);
+            run.storeStep("small", MessageType.BYTES, new byte[0]);
+            world.bob.process().await(parts::isDone, LONG);
+        });
+        List<JobHandle> ballast = fillQueue();
+        assertThat(job.details().progress().orElseThrow()).startsWith("waits for space");
+        assertThat(job.details().steps()).contains("part 0").doesNotContain("small");
+
+        ballast.forEach(JobHandle::cancel);
+
+        assertThat(job.await(LONG).attempt()).isEqualTo(1);
+    }
+
+    @Test
+    void saveWaitsForSpaceInAFullQueue() {
+        JobHandle job = replayAfter((run, host) -> {
+            world.bob.process().await(() -> false, Duration.ofMinutes(1));
+            IntStream.range(0, 7).forEach(i -> run.storeStep("part " + i, MessageType.BYTES, new byte[800 << 10]));
+            host.note(failures(1_000));
+            host.save(List.of());
+        });
+        List<JobHandle> ballast = fillQueue();
         assertThat(job.details().progress().orElseThrow()).startsWith("waits for space");
         assertThat(job.details().steps()).contains("part 6");
 

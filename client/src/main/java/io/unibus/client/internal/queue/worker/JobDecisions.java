@@ -21,7 +21,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -50,6 +51,10 @@ final class JobDecisions {
     private final JoinFailures stored = new JoinFailures();
     private final JoinFailures shown = new JoinFailures();
     private final RunNotes events = new RunNotes();
+
+    /** Makes steps reach the log in the order in which they claim events, so that none is stored without the earlier ones. */
+    private final Object writeOrder = new Object();
+
     private volatile boolean isLoaded;
 
     /** True while no step follows the time-out of a wait for a signal. */
@@ -150,8 +155,12 @@ final class JobDecisions {
         events.add(event);
     }
 
-    /** Has a step written together with new events, and the failures that it makes final. Returns whether it is known to be stored. */
-    boolean write(QueueRecord.Step step, Predicate<Optional<RecordNote>> writer) {
+    /**
+     * Has a step written together with new events, and the failures that it makes final. Returns whether it is known to be stored.
+     *
+     * @param writer queues the step with its note, and does not block
+     */
+    boolean write(QueueRecord.Step step, Function<Optional<RecordNote>, CompletableFuture<Boolean>> writer) {
         boolean isAction = WaitSteps.isAction(step);
         Optional<RecordNote> due = isAction && isLoaded ? shown.noteBeyond(stored) : Optional.empty();
         Optional<RecordNote> failures = due.filter(note -> fitsWith(step, note));
@@ -168,7 +177,9 @@ final class JobDecisions {
     }
 
     private boolean writeWithEvents(
-            QueueRecord.Step step, Optional<RecordNote> failures, Predicate<Optional<RecordNote>> writer) {
+            QueueRecord.Step step,
+            Optional<RecordNote> failures,
+            Function<Optional<RecordNote>, CompletableFuture<Boolean>> writer) {
         int free = QueueBatch.MAX_RECORD_BYTES
                 - StepSpace.OVERHEAD
                 - step.value().bytes().length
@@ -178,15 +189,23 @@ final class JobDecisions {
                         .limit(Math.max(0, free) / DIGEST_BYTES)
                         .toList()
                 : List.of();
-        Map<Integer, byte[]> claimed = step.name().startsWith(EVENT_STEP)
-                ? events.claimForSave()
-                : claimAll(Math.min(RunNotes.MAX_NOTE_BYTES, free - names.size() * DIGEST_BYTES));
+        int space = Math.min(RunNotes.MAX_NOTE_BYTES, free - names.size() * DIGEST_BYTES);
+        boolean isSave = step.name().startsWith(EVENT_STEP);
+        if (!isSave && events.unclaimedBytes() > Math.max(0, space)) {
+            saveEvents();
+        }
+        Map<Integer, byte[]> claimed = Map.of();
         boolean isStored = false;
         try {
-            isStored = writer.test(
-                    claimed.isEmpty() && names.isEmpty()
-                            ? failures
-                            : Optional.of(StepNote.encode(failures, attempt.token, claimed, names)));
+            CompletableFuture<Boolean> queued;
+            synchronized (writeOrder) {
+                claimed = isSave ? events.forSave() : events.claim(space);
+                queued = writer.apply(
+                        claimed.isEmpty() && names.isEmpty()
+                                ? failures
+                                : Optional.of(StepNote.encode(failures, attempt.token, claimed, names)));
+            }
+            isStored = waits.await(queued);
             if (isStored) {
                 joined.markStored(names);
             }
@@ -194,14 +213,6 @@ final class JobDecisions {
         } finally {
             events.settle(claimed, isStored);
         }
-    }
-
-    /** Returns the events for the note of a step. If they do not fit into that, they are saved before it. */
-    private Map<Integer, byte[]> claimAll(int space) {
-        if (events.unclaimedBytes() > Math.max(0, space)) {
-            saveEvents();
-        }
-        return events.claim(space);
     }
 
     private boolean fitsWith(QueueRecord.Step step, RecordNote note) {

@@ -374,7 +374,7 @@ final class QueuedJob
     /** Returns whether the step is known to be stored. */
     private boolean write(QueueRecord.Step step) {
         try {
-            return decisions.write(step, note -> waits.await(stores.steps().store(attempt, step, note)));
+            return decisions.write(step, note -> stores.steps().store(attempt, step, note));
         } catch (OutcomeUnknownException e) {
             return false;
         }

@@ -23,7 +23,7 @@ final class RunNotes {
     /** The bytes that an event counts beyond its stored size, for its number in a note and the names of its fields in JSON. */
     private static final int EVENT_OVERHEAD = 32;
 
-    /** The run of an event, and its number in that run. Steps can reach the log in another order. */
+    /** The run of an event, and its number in that run. Several notes can have the same event. */
     private record Place(long token, int number) {}
 
     @GuardedBy("this")
@@ -106,16 +106,21 @@ final class RunNotes {
 
     /** Returns the first unclaimed events that fit into a size, by their numbers. {@link #settle} must follow. */
     synchronized Map<Integer, byte[]> claim(int space) {
-        return claim(space, /* isSave= */ false);
+        Map<Integer, byte[]> events = first(space, /* isSave= */ false);
+        claimed.addAll(events.keySet());
+        return events;
     }
 
-    /** Returns the events for an empty step like {@link #claim(int)}, but at least one, and also those that are on their way. */
-    synchronized Map<Integer, byte[]> claimForSave() {
-        return claim(MAX_NOTE_BYTES, /* isSave= */ true);
+    /**
+     * Returns the events for an empty step: at least one, and also those that are on their way. It claims none, since another save may
+     * take the name of that step. {@link #settle} must follow.
+     */
+    synchronized Map<Integer, byte[]> forSave() {
+        return first(MAX_NOTE_BYTES, /* isSave= */ true);
     }
 
     @GuardedBy("this")
-    private Map<Integer, byte[]> claim(int space, boolean isSave) {
+    private Map<Integer, byte[]> first(int space, boolean isSave) {
         Map<Integer, byte[]> events = new LinkedHashMap<>();
         int size = 0;
         for (Map.Entry<Integer, byte[]> event : unsaved.entrySet()) {
@@ -127,7 +132,6 @@ final class RunNotes {
                 events.put(event.getKey(), event.getValue());
             }
         }
-        claimed.addAll(events.keySet());
         return events;
     }
 

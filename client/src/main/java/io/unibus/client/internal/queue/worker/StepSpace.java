@@ -122,13 +122,16 @@ final class StepSpace {
         return Set.of("too-many-steps", QueueLimits.QUEUE_FULL).contains(error.code());
     }
 
-    /** Returns whether the step is known to be stored. It fails as {@code queue-full} if the end of no other job would make space. */
+    /**
+     * Returns whether the step is known to be stored. It fails as {@code queue-full} if the end of no other job would make space. A step
+     * overtakes no other of its attempt, whose note may have its events.
+     */
     CompletableFuture<Boolean> store(QueueAttempt attempt, QueueRecord.Step step, Optional<RecordNote> note) {
         Pending added = new Pending(attempt, step, note, live.clock().now());
         synchronized (live) {
             pending.add(added);
             attempt.space.forgetRefusal();
-            if (fits(added, QueueShares.FIRST_STEP)) {
+            if (!attempt.space.keepsSteps() && fits(added, QueueShares.FIRST_STEP)) {
                 send(added);
             } else {
                 attempt.space.keepStep(step);
@@ -244,14 +247,16 @@ final class StepSpace {
                 job -> job.due() <= now && slots.applyAsInt(job.source()) > 0,
                 awaitsArrival);
         List<Pending> waiting = new ArrayList<>();
+        Set<QueueAttempt> blocked = new HashSet<>();
         for (Pending one : steps) {
             boolean isOverdue = order.leader().due() <= now && live.clock().now() - one.since > LEADER_TIMEOUT;
             int share = isOverdue ? QueueShares.LEADER_STEP : order.shareOf(jobOf(one));
             if (slots.applyAsInt(one.attempt.job.source()) == 0) { // a worker that stops would lose the value
                 share = Math.max(share, QueueShares.LATER_STEP);
             }
-            if (!one.isSent && !settle(one, share)) {
+            if (!one.isSent && !settle(one, share, !blocked.contains(one.attempt))) {
                 waiting.add(one);
+                blocked.add(one.attempt);
             }
         }
         if (order.due().isPresent()) {
@@ -265,7 +270,7 @@ final class StepSpace {
 
     /** Sends or refuses a step, and returns false if it must wait. */
     @GuardedBy("live")
-    private boolean settle(Pending one, int share) {
+    private boolean settle(Pending one, int share, boolean hasTurn) {
         boolean fits = fits(one, share);
         boolean isAlone = sentCharge == 0
                 && live.state().jobs().stream()
@@ -279,7 +284,7 @@ final class StepSpace {
                                     + log.host().growthAdvice()));
             return true;
         }
-        if (fits && live.clock().isDue(one.retryAt)) {
+        if (hasTurn && fits && live.clock().isDue(one.retryAt)) {
             send(one);
             return true;
         }
