@@ -17,6 +17,7 @@ from ._side_tasks import waits_at_semaphore
 _log = logging.getLogger("unibus")
 
 _MARGIN_SECONDS = 5.0
+_WORK_SECONDS = 3600.0  # for which new operations wait beside a step whose length no earlier run shows
 _SEMAPHORE_SECONDS = 0.5  # between checks during a hold, since a task that reaches a semaphore causes no event
 _LOOSE_SECONDS = 0.25  # for a thread to begin its next step in a probe
 _GATED_SECONDS = 1.0  # after which a timer around a step that cannot start may have fired
@@ -154,6 +155,16 @@ class RunReplay:
             self._has_warned = True
             _log.warning(_HELD_BY_PENDING_HEAD, label, rival.stored, head.stored)
         return False
+
+    def may_work_lead_on(self) -> bool:
+        """Returns whether working steps get more time to bring a binding one. They may wait for a lock around a new operation."""
+        operations = self._operations
+        if not operations.is_busy():
+            return False
+        if operations.polling or any(operations.new_work()):
+            return self._wake_at(self._events.last_time + _WORK_SECONDS)
+        missing = next(iter(self._past.binding.values()))
+        return self._wake_at(self._events.last_time + 2 * missing.age_ms / 1000 + _MARGIN_SECONDS)
 
     def await_binding(self) -> None:
         """Takes a run in which nothing but new operations could go on."""

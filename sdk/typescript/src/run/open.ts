@@ -20,17 +20,17 @@ export class OpenOperations {
     return this.#all.some(({ kind, state }) => kind !== 'step' && state === 'started');
   }
 
-  /** Is true if a step works. One does not while an operation is open inside it. */
   get isWorking(): boolean {
-    const waiting = new Set<RunOperation>();
-    for (const { outer } of this.#all) for (const step of outer) waiting.add(step);
-    return this.#all.some(
-      (operation) => operation.kind === 'step' && operation.state === 'started' && (operation.isOver || !waiting.has(operation)),
-    );
+    return this.#working().length > 0;
   }
 
   get isBusy(): boolean {
     return this.isPolling || this.isWorking;
+  }
+
+  /** Is like {@link isBusy}, but leaves out the steps that are still on the way to a binding operation inside them. */
+  get hasNewWork(): boolean {
+    return this.isPolling || this.#working().some(({ id }) => !this.#past.bindsInside(id));
   }
 
   add(operation: RunOperation): void {
@@ -112,5 +112,12 @@ export class OpenOperations {
   /** Returns the operation with the earliest outcome. Only waits have a time above 0. */
   firstEnded(): RunOperation | undefined {
     return lowest(this.#all, ({ outcome }) => outcome && (outcome.endedMs ?? 0));
+  }
+
+  /** A step does not work while an operation is open inside it. */
+  #working(): RunOperation[] {
+    const waiting = new Set<RunOperation>();
+    for (const { outer } of this.#all) for (const step of outer) waiting.add(step);
+    return this.#all.filter((step) => step.kind === 'step' && step.state === 'started' && (step.isOver || !waiting.has(step)));
   }
 }

@@ -173,6 +173,11 @@ export class RunPast {
     return [...(this.#inner.get(id) ?? [])].some((inner) => this.#notes.begins.has(inner));
   }
 
+  /** Returns whether a binding operation inside a step has yet to begin again. */
+  bindsInside(id: string): boolean {
+    return [...this.#inside([id])].some((inner) => this.#binding.has(inner));
+  }
+
   cancelledInside(id: string): string[] {
     return [...this.#inside([id])].filter((inner) => this.isClosedAs(inner, 'cancel'));
   }

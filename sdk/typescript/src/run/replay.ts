@@ -9,6 +9,8 @@ import { isPrompt, type RunPace } from './pace.js';
 import type { RunPast } from './past.js';
 
 const MARGIN_MS = 5000;
+/** The time for which new operations wait beside a step whose length no earlier run shows. */
+const WORK_MS = 3_600_000;
 /** A timer around a step that has waited so long for its start may have fired only for that reason. */
 const LONG_GATED_MS = 1000;
 const PATH_CURE = 'choose the path inside a step, mark an added step as independent, or keep a removed step as an empty one';
@@ -134,6 +136,12 @@ export class RunReplay {
   awaitWork(head: RunOperation): void {
     const closing = this.#past.closing(head.id);
     if (closing && (this.#open.inside(head).length > 0 || !this.#wakeAt(this.#deadlineOf(closing)))) this.skip([head.id]);
+  }
+
+  /** Returns whether working steps get more time to bring a binding one. They may wait for a lock around a new operation. */
+  mayWorkLeadOn(): boolean {
+    if (!this.#open.isBusy) return false;
+    return this.#wakeAt(this.#events.lastMs + (this.#open.hasNewWork ? WORK_MS : 2 * this.#firstBinding().ageMs + MARGIN_MS));
   }
 
   /** Takes a run in which nothing but new operations could go on. */

@@ -181,8 +181,11 @@ final class RunVectorsTest {
             } else if (!op.objects("locked").isEmpty()) {
                 time.passUntil(() -> !isLocked, DAY);
                 isLocked = true;
-                block(op.objects("locked"));
-                isLocked = false;
+                try {
+                    block(op.objects("locked"));
+                } finally {
+                    isLocked = false;
+                }
             } else {
                 block(op.objects("do"));
             }

@@ -14,6 +14,9 @@ final class RunNet {
     /** The time after which a timer around an operation that cannot start may have fired. */
     private static final long GATED_MILLIS = 1_000;
 
+    /** The time for which new operations wait beside a step whose length no earlier run shows. */
+    private static final long WORK_MILLIS = 3_600_000;
+
     private static final String PATH_CURE =
             "choose the path inside a step, mark an added step as independent, or keep a removed step as an empty one";
 
@@ -151,6 +154,23 @@ final class RunNet {
             }
             past.close(id);
         }
+    }
+
+    /** Returns whether an operation works, other than a step that is still on the way to a binding operation inside it. */
+    boolean hasNewWork() {
+        return open.working().anyMatch(operation -> !past.bindsInside(operation.id));
+    }
+
+    /** Returns whether working steps get more time to bring a binding one. They may wait for a lock around a new operation. */
+    boolean mayWorkLeadOn() {
+        if (!open.hasWork()) {
+            return false;
+        }
+        long quiet = hasNewWork()
+                ? WORK_MILLIS
+                : 2 * past.firstBinding().orElseThrow().beginning.age() + MARGIN_MILLIS;
+        // An alarm keeps its run in memory, so each is short.
+        return !pace.hasReached(Math.min(events.ageOfLastEvent() + quiet, events.age() + MARGIN_MILLIS));
     }
 
     /** Takes a run in which nothing but a gated operation could go on, and returns whether that still waits for the past. */

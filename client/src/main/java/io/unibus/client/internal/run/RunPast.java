@@ -338,6 +338,11 @@ final class RunPast {
         return is(id, operation -> binding.containsKey(operation.from));
     }
 
+    /** Returns whether a binding operation inside a step has yet to begin again. */
+    boolean bindsInside(String id) {
+        return inside(id).anyMatch(operation -> binding.containsKey(operation.from));
+    }
+
     boolean keepsErrorsFinal(String id) {
         return is(id, operation -> binding.containsKey(operation.from) || loose.containsKey(operation.from));
     }

@@ -62,7 +62,7 @@ final class RunTurns {
     /** Applies the first rule that fits, and returns whether another may follow at once. */
     private boolean applyRule() {
         if (net.divergence().isPresent()) {
-            if (!open.hasWork() || pace.isQuietFor(FINISH_TIME.toMillis())) {
+            if (!net.hasNewWork() || pace.isQuietFor(FINISH_TIME.toMillis())) {
                 requests.leave(net.divergence().get());
             }
             return false;
@@ -157,10 +157,10 @@ final class RunTurns {
 
     /** Returns whether the binding steps may follow an outcome that the handler has not got yet. */
     private boolean mayYetRepeatPast() {
-        return open.hasWork()
-                || open.all()
+        return open.all()
                         .anyMatch(operation ->
-                                operation.isDeferred || (operation.isIndependent && operation.state == State.PENDING));
+                                operation.isDeferred || (operation.isIndependent && operation.state == State.PENDING))
+                || net.mayWorkLeadOn();
     }
 
     /** Starts new operations, and returns false if a decision must be saved first. */
