@@ -8,6 +8,9 @@ import type { FailedTry } from './tries.js';
 /** Follows the name of a question in the step that holds it. The name alone holds the answer. */
 const QUESTION_ID = /^ ↻[0-9a-f]{32}$/;
 
+/** Branches that start together begin their steps within this time of each other. */
+const LATE_MS = 50;
+
 /** Holds the stored names and the events of earlier runs, and knows which events have happened again. */
 export class RunPast {
   /** The operations whose holds have ended in vain. */
@@ -296,11 +299,17 @@ export class RunPast {
     for (const [id, place] of begins) {
       const { outer, role } = this.event(place);
       const first = givenUp.get(outer ?? '') ?? Infinity;
-      if (role === 'binds' && first < place && !names.has(nameIn(id))) fallbacks.add(id);
+      if (role === 'binds' && (first < place || this.#followsTimeOut(place)) && !names.has(nameIn(id))) fallbacks.add(id);
       names.add(nameIn(id));
       if (this.isGivenUp(id) && !begins.has(nextTry(id))) givenUp.set(outer ?? '', Math.min(first, this.placeOfClosing(id) ?? first));
     }
     return fallbacks;
+  }
+
+  /** Returns whether a timer that cancels nothing may have caused a beginning, after the step that began just before it. */
+  #followsTimeOut(place: number): boolean {
+    const [begin, step] = [this.event(place), this.event(Math.max(place - 1, 0))];
+    return step.role === 'binds' && step.outer === begin.outer && !begin.prompt && begin.ageMs - step.ageMs >= LATE_MS;
   }
 
   #wasTriedAgain(id: string): boolean {

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /** Notes what one run does and sees, and knows when that must be saved. Guarded by its {@link RunOrder}. */
 final class RunEvents {
     /** The quiet after which a beginning may be the effect of a timer. Threads of a pool begin their steps sooner. */
-    private static final long LATE_MILLIS = 50;
+    static final long LATE_MILLIS = 50;
 
     /** Each mark takes one of the job's steps. */
     private static final int MAX_STUCK_STEPS = 5;

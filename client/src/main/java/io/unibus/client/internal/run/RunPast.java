@@ -64,7 +64,7 @@ final class RunPast {
         all().filter(operation -> !operation.beginning.outer().isEmpty())
                 .forEach(operation -> inner.computeIfAbsent(operation.beginning.outer(), first -> new ArrayList<>())
                         .add(operation.id));
-        findFallbacks();
+        findFallbacks(events);
         voided.addAll(voidIds());
         all().filter(operation -> !voided.contains(operation.id)).forEach(this::await);
     }
@@ -73,20 +73,29 @@ final class RunPast {
         return notes.operations.values().stream();
     }
 
-    private void findFallbacks() {
+    private void findFallbacks(List<RunEvent> events) {
         Set<String> names = new HashSet<>();
         Map<String, Integer> givenUp = new HashMap<>();
         for (PastOperation operation : notes.operations.values()) {
             String outer = operation.beginning.outer();
             if (names.add(operation.name())
                     && operation.role == Role.BINDS
-                    && givenUp.getOrDefault(outer, PastOperation.NONE) < operation.from) {
+                    && (givenUp.getOrDefault(outer, PastOperation.NONE) < operation.from
+                            || followsTimeOut(operation.beginning, events.get(Math.max(operation.from - 1, 0))))) {
                 fallbacks.add(operation.id);
             }
             if (operation.isGivenUp() && notes.nextTryOf(operation).isEmpty()) {
                 givenUp.merge(outer, operation.to, Math::min);
             }
         }
+    }
+
+    /** Returns whether a timer that cancels nothing may have caused a beginning, after the step that began just before it. */
+    private static boolean followsTimeOut(RunEvent beginning, RunEvent before) {
+        return before.role() == Role.BINDS
+                && before.outer().equals(beginning.outer())
+                && !beginning.isPrompt()
+                && beginning.age() - before.age() >= RunEvents.LATE_MILLIS;
     }
 
     /** Returns the ids inside the steps that do no work, and the tries without an error whose step a later one has stored. */
