@@ -10,6 +10,8 @@ import type { FailedTry } from './tries.js';
 
 /** Each mark takes one of the job's steps. */
 const MAX_STUCK_STEPS = 5;
+/** A save may take one of the job's steps, and a batch with a jitter needs one for each beginning. */
+const GUARDED_BEGINNINGS = 50;
 
 /** Notes the events of the present run, and knows when they must be saved. */
 export class RunEvents {
@@ -32,6 +34,7 @@ export class RunEvents {
   readonly #unsentFailures = new Map<string, { failed: RunOperation; begun: number }>();
   #unsent: RunEvent[] = [];
   #begun = 0;
+  #beginnings: number;
   #lastKind: RunEvent['kind'] | undefined;
   #hasDecided = false;
   /** Is true once the host has got an event that a next attempt may have to take back. */
@@ -42,6 +45,7 @@ export class RunEvents {
   constructor(host: RunHost, past: RunPast) {
     this.#host = host;
     this.#past = past;
+    this.#beginnings = past.beginningCount;
   }
 
   /** The time since the run began. */
@@ -83,7 +87,7 @@ export class RunEvents {
     return [...this.#unsentFailures.values()].some(({ failed, begun }) => begun < number && (!outermost || failed.outer[0] === outermost));
   }
 
-  begin(operation: RunOperation, onlyRival?: RunOperation): void {
+  begin(operation: RunOperation, onlyRival?: RunOperation, open: readonly RunOperation[] = []): void {
     const { id, isIndependent } = operation;
     // This is how a native time-out around a lone step looks, since it cancels nothing.
     const isBesideStep = onlyRival?.kind === 'step' && onlyRival.outer.at(-1) === operation.outer.at(-1);
@@ -93,7 +97,8 @@ export class RunEvents {
     if (isIndependent) this.#certain.add(id);
     if (this.#isNoting && !this.#past.beginning(id)) {
       this.#noteBeginning(operation);
-      this.#hasDecided ||= mayFollowTimer;
+      this.#beginnings++;
+      this.#hasDecided ||= mayFollowTimer || (this.#beginnings <= GUARDED_BEGINNINGS && this.#mayOvertake(operation, open));
       this.#unsavedErrors.delete(operation.stored);
     } else if (isIndependent && this.#isNoting && this.#past.keepsErrorsFinal(id)) {
       this.free([id]);
@@ -210,6 +215,12 @@ export class RunEvents {
     }
     this.send();
     await this.#host.save(withdraw);
+  }
+
+  /** Returns whether a native time-out around any of the open operations may have caused a binding one. */
+  #mayOvertake(operation: RunOperation, open: readonly RunOperation[]): boolean {
+    const isWithinReach = (other: RunOperation) => other !== operation && operation.outer.every((step) => other.outer.includes(step));
+    return operation.binds && !isReacting(this) && open.some(isWithinReach);
   }
 
   #lacksClosing({ id }: RunOperation): boolean {

@@ -71,6 +71,10 @@ export class RunPast {
     return this.#binding.size > 0;
   }
 
+  get beginningCount(): number {
+    return this.#notes.begins.size;
+  }
+
   get awaitsEvents(): boolean {
     return this.#awaited.length > 0;
   }

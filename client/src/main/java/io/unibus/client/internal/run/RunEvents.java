@@ -21,6 +21,9 @@ final class RunEvents {
     /** Each mark takes one of the job's steps. */
     private static final int MAX_STUCK_STEPS = 5;
 
+    /** A save may take one of the job's steps, and a batch with a jitter needs one for each beginning. */
+    private static final int GUARDED_BEGINNINGS = 50;
+
     private record Happening(Kind kind, RunOperation operation, long age) {}
 
     private final RunHost host;
@@ -49,6 +52,7 @@ final class RunEvents {
     private Optional<Thread> firstLooseThread = Optional.empty();
     private boolean hasSeveralLooseThreads;
     private boolean notesLateness = true;
+    private int newBeginnings;
     private boolean hasDecided;
     private boolean mustSaveNow;
     private boolean mustSaveBeforeParking;
@@ -113,7 +117,9 @@ final class RunEvents {
         }
         if (!isStopped && !past.hasBegun(operation.id)) {
             noteBeginning(operation);
-            hasDecided |= mayFollowTimer;
+            newBeginnings++;
+            hasDecided |= mayFollowTimer
+                    || (past.beginningCount() + newBeginnings <= GUARDED_BEGINNINGS && mayOvertake(operation));
         } else if (!isStopped && operation.isIndependent && past.keepsErrorsFinal(operation.id)) {
             free(operation.id);
         }
@@ -124,6 +130,17 @@ final class RunEvents {
         past.begin(operation.id);
         happen(Kind.BEGIN, operation);
         return mayFollowTimer ? Optional.of(rivals.get(0)) : Optional.empty();
+    }
+
+    /** Returns whether a native time-out around any of the open operations may have caused a binding one. */
+    private boolean mayOvertake(RunOperation operation) {
+        long lastOfThread = lastAges.getOrDefault(operation.thread, lastAges.getOrDefault(handler, 0L));
+        boolean isLate =
+                operation.isLoose ? !operation.lateAfter.isEmpty() : operation.begunAt - lastOfThread >= LATE_MILLIS;
+        return isLate
+                && notesLateness
+                && operation.binds()
+                && open.all().anyMatch(other -> !other.equals(operation) && other.outer.containsAll(operation.outer));
     }
 
     /** Returns whether a native time-out that cancels nothing may have hit a lone step. */

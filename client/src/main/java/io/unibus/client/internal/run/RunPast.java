@@ -215,6 +215,10 @@ final class RunPast {
 
     // The noted operations
 
+    int beginningCount() {
+        return notes.operations.size();
+    }
+
     String nextId(String stored) {
         int number = 1;
         while (used.contains(number + " " + stored) || voided.contains(number + " " + stored)) {
