@@ -420,9 +420,10 @@ class ApprovalTest(FakeTest):
             approve("Pay?")
             self.fail("it has paid")
 
-        with self.assertLogs("unibus"):
+        with self.assertLogs("unibus") as logs:
             result = await self.job.run(using(lambda: asyncio.get_running_loop().run_in_executor(None, refund)))
-        self.assertIn("asyncio.to_thread", result.text)
+        self.assertEqual(result.text, "Error: RuntimeError")
+        self.assertIn("asyncio.to_thread", "".join(logs.output))
 
     def test_approve_is_still_patched_as_a_coroutine_function(self) -> None:
         with mock.patch(f"{__name__}.approve") as patched:

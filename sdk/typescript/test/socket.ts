@@ -33,7 +33,7 @@ function scriptedGateway(t: TestContext, path = socketPath(randomUUID())) {
   const methods: string[] = [];
   const connections: Socket[] = [];
   const heldMethods = new Set(['files.read']);
-  const held: { id: number; params: { flows?: boolean; kept?: string; timeout_ms?: number } }[] = [];
+  const held: { id: number; params: { kept?: string; timeout_ms?: number } }[] = [];
   const server = createServer((socket) => {
     connections.push(socket);
     createInterface(socket).on('line', (line) => {
@@ -105,19 +105,9 @@ test('an old gateway is refused with its version', async (t) => {
   }
 });
 
-test('a new queue asks for flows, and an old one gains them', async (t) => {
-  const { env, heldMethods, held, say } = scriptedGateway(t);
-  heldMethods.add('rooms.create');
+test('an old queue gains flows', async (t) => {
+  const { env } = scriptedGateway(t);
   await using bus = await open({ env });
-  const rooms = Promise.all([bus.createRoom('room'), bus.createRoom('queue', { queue: true })]);
-  await until(() => held.length === 2);
-  for (const { id } of held) say({ id, result: {} });
-  await rooms;
-  assert.deepEqual(
-    held.map(({ params }) => params.flows),
-    [undefined, true],
-  );
-
   const old = await bus.room('r');
   assert.equal(old.flows, false);
   await old.upgrade();
