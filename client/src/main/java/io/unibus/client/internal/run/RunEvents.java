@@ -132,13 +132,15 @@ final class RunEvents {
         return mayFollowTimer ? Optional.of(rivals.get(0)) : Optional.empty();
     }
 
+    /** Returns whether the thread of an operation that begins now has been quiet for so long that a timer may have woken it. */
+    boolean followsOwnQuiet(RunOperation operation) {
+        long lastOfThread = lastAges.getOrDefault(operation.thread, lastAges.getOrDefault(handler, 0L));
+        return notesLateness && age() - lastOfThread >= LATE_MILLIS;
+    }
+
     /** Returns whether a native time-out around any of the open operations may have caused a binding one. */
     private boolean mayOvertake(RunOperation operation) {
-        long lastOfThread = lastAges.getOrDefault(operation.thread, lastAges.getOrDefault(handler, 0L));
-        boolean isLate =
-                operation.isLoose ? !operation.lateAfter.isEmpty() : operation.begunAt - lastOfThread >= LATE_MILLIS;
-        return isLate
-                && notesLateness
+        return (operation.isLoose ? !operation.lateAfter.isEmpty() : followsOwnQuiet(operation))
                 && operation.binds()
                 && open.all().anyMatch(other -> !other.equals(operation) && other.outer.containsAll(operation.outer));
     }
@@ -157,11 +159,9 @@ final class RunEvents {
      * been started by the handler, or if it may do a part of a step of the handler.
      */
     private void noteLooseThread(RunOperation operation) {
-        long lastOfThread = lastAges.getOrDefault(operation.thread, lastAges.getOrDefault(handler, 0L));
         firstLooseThread = firstLooseThread.or(() -> Optional.of(operation.thread));
         hasSeveralLooseThreads |= !firstLooseThread.equals(Optional.of(operation.thread));
-        boolean isLate = notesLateness
-                && operation.begunAt - lastOfThread >= LATE_MILLIS
+        boolean isLate = followsOwnQuiet(operation)
                 && hasSeveralLooseThreads
                 && open.in(RunOperation.State.STARTED)
                         .noneMatch(step -> step.kind == RunOperation.Kind.STEP && !step.isLoose);

@@ -20,6 +20,8 @@ final class RunNet {
     private static final String PATH_CURE =
             "choose the path inside a step, mark an added step as independent, or keep a removed step as an empty one";
 
+    private static final String LIMITER_CURE = "acquire a limiter inside the step, and use its own timeout";
+
     private final RunPast past;
     private final OpenOperations open;
     private final RunEvents events;
@@ -37,6 +39,9 @@ final class RunNet {
 
     /** True if another thread has got an outcome sooner than it first did, so that a timer around that may decide otherwise. */
     private boolean hasHurriedThread;
+
+    /** A step of another thread that has been open for longer than it first took, so that a timer around it may have fired. */
+    private Optional<RunOperation> delayed = Optional.empty();
 
     RunNet(RunPast past, OpenOperations open, RunEvents events, RunPace pace) {
         this.past = past;
@@ -77,16 +82,33 @@ final class RunNet {
                     .ifPresent(
                             gated -> diverge(
                                     "begun '" + operation.stored + "' while '" + gated.stored
-                                            + "' had to wait for the past: acquire a limiter inside the step, and use its own timeout"));
+                                            + "' had to wait for the past: " + LIMITER_CURE));
         }
         if (isNew) {
             checkUnprompted("begun '" + operation.stored + "'", held);
+        }
+        if (isNew && operation.isLoose && operation.binds() && past.awaitsLoose() && events.followsOwnQuiet(operation)) {
+            open.all().forEach(this::noteDelay);
+            delayed.ifPresent(step -> diverge("begun '" + operation.stored + "' after '" + step.stored
+                    + "' took longer than at first: " + LIMITER_CURE));
+        }
+    }
+
+    /** Takes an operation that is open, or has just closed. */
+    void noteDelay(RunOperation operation) {
+        if (operation.isLoose
+                && operation.kind == RunOperation.Kind.STEP
+                && (past.isStored(operation) || past.failureOf(operation.id).isPresent())
+                && past.closingOf(operation.id).isPresent()
+                && events.age() - operation.begunAt > past.durationOf(operation.id) + GATED_MILLIS) {
+            delayed = Optional.of(operation);
         }
     }
 
     /** Takes an interrupt. That of a loose operation may be no timer's, as with {@code invokeAny}, so it never makes the job stuck. */
     void checkCancel(RunOperation operation, Optional<RunOperation> held) {
         if (operation.isLoose && past.isPaced()) {
+            noteDelay(operation);
             return;
         }
         if (past.isClosedBy(operation.id, Kind.END)

@@ -185,6 +185,7 @@ final class RunTurns {
 
     @CanIgnoreReturnValue
     boolean handOver(RunOperation operation) {
+        net.noteDelay(operation);
         events.handOver(operation);
         errors.handOver(operation);
         open.remove(operation, !operation.hasFailed());
