@@ -67,6 +67,11 @@ final class EffectJudge {
     /** The runs whose unfinished work may run again. */
     private final Set<Integer> brokenRuns = new HashSet<>();
 
+    /** The operations that were cancelled after their run had ended, and the runs in which a native timer has fired as late. */
+    private final Set<Integer> cutOff = new HashSet<>();
+
+    private final Set<Integer> outlivedRuns = new HashSet<>();
+
     /** The names of the steps that a short native timer cancels. On a busy worker, it can fire before a replay has read their values. */
     private final List<String> hurriedSteps;
 
@@ -168,6 +173,9 @@ final class EffectJudge {
     /** Takes the firing of a native timer. One of a few seconds must not fire, unless its step or the worker is really slow. */
     void timerFired(int run, int millis, long now, boolean isWorkerSlow) {
         firedIn.put(millis, run);
+        if (endedRuns.contains(run)) {
+            outlivedRuns.add(run);
+        }
         if (millis == BranchGenerator.AMPLE_MILLIS && !endedRuns.contains(run)) {
             if (isWorkerSlow || isSlow(now)) {
                 isOverloaded = true;
@@ -234,6 +242,7 @@ final class EffectJudge {
         } else if (hasWorked(fallbacks.getOrDefault(work.id(), 0))) {
             onBreach.accept(Breach.BOTH_SIDES, "#" + work.id() + " works after its fallback");
         } else if (!(wasInterrupted
+                || wasCutOffByOwnTimer(work, last)
                 || work instanceof BranchOp.Hazard
                 || work instanceof BranchOp.Crash
                 || (last.fate() == Fate.DECLINE && mayTryAgain(work, last))
@@ -241,6 +250,11 @@ final class EffectJudge {
                 || last.fate() == Fate.BUSY)) {
             onBreach.accept(Breach.REPEATED, "#" + work.id() + " works again");
         }
+    }
+
+    /** Returns whether the handler's own timer has cancelled some work after its attempt had failed, so that the next one must do it. */
+    private boolean wasCutOffByOwnTimer(BranchOp.Work work, Try last) {
+        return cutOff.remove(work.id()) && outlivedRuns.contains(last.run()) && !returnedIn.containsKey(work.id());
     }
 
     /** Returns whether declined work has tries left, or has got them anew from an attempt that was lost or has failed. */
@@ -255,6 +269,9 @@ final class EffectJudge {
         lastEvents.merge(run, now, Math::max);
         Long since = timedSince.remove(id);
         wasSlow |= since != null && now - since > SLOW_MILLIS;
+        if (outcome.equals("!cancelled") && endedRuns.contains(run)) {
+            cutOff.add(id);
+        }
         if (outcome.startsWith("!")) {
             return;
         }
