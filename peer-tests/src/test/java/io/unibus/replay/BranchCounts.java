@@ -29,7 +29,6 @@ record BranchCounts(List<BranchTrial> trials) {
                   %d have a wrong effect, or hang.
                   %d of the %d that follow the guide fail or stay stuck, which is %.2f %%. So do %d others.
                   %d are right after a replay that has diverged.
-                  %d have lost an attempt in the step after a native timer, which has then decided otherwise.
                 """.formatted(
                         trials.size(),
                         countWith(BranchOp.CatchClass.class),
@@ -42,8 +41,7 @@ record BranchCounts(List<BranchTrial> trials) {
                         count(BranchTrial::followsGuide),
                         100 * loudShare(),
                         count(trial -> trial.isLoud() && !trial.followsGuide()),
-                        count(trial -> trial.isRight() && trial.ask(EffectJudge::hasDiverged)),
-                        count(trial -> trial.ask(EffectJudge::hasReopenedTimer)));
+                        count(trial -> trial.isRight() && trial.ask(EffectJudge::hasDiverged)));
     }
 
     private long countWith(Class<? extends BranchOp> kind) {

@@ -99,7 +99,6 @@ final class EffectJudge {
     private final Set<Integer> stalledRuns = new HashSet<>();
 
     private boolean isOverloaded;
-    private boolean hasReopenedTimer;
     private boolean hasDiverged;
     private int runs;
 
@@ -233,12 +232,7 @@ final class EffectJudge {
     private void judgeRepetition(BranchOp.Work work, Try last, String side) {
         boolean wasInterrupted = brokenRuns.contains(last.run()) && !returnedIn.containsKey(work.id());
         if (!last.side().equals(side)) {
-            // No library sees a native timer fire, so a crash just after it can reopen its decision.
-            if (wasInterrupted && work.parts().get(0) instanceof BranchOp.Timeout) {
-                hasReopenedTimer = true;
-            } else {
-                onBreach.accept(Breach.BOTH_SIDES, "#" + work.id() + " acts on " + last.side() + " and on " + side);
-            }
+            onBreach.accept(Breach.BOTH_SIDES, "#" + work.id() + " acts on " + last.side() + " and on " + side);
         } else if (hasWorked(fallbacks.getOrDefault(work.id(), 0))) {
             onBreach.accept(Breach.BOTH_SIDES, "#" + work.id() + " works after its fallback");
         } else if (!(wasInterrupted
@@ -331,11 +325,6 @@ final class EffectJudge {
     /** Returns whether a timer has fired because the machine was slow. */
     boolean isOverloaded() {
         return isOverloaded;
-    }
-
-    /** Returns whether a crash has cut off the step after a native timer before anything was stored, and the other side has followed. */
-    boolean hasReopenedTimer() {
-        return hasReopenedTimer;
     }
 
     boolean hasLostRun() {

@@ -79,15 +79,17 @@ final class RunNet {
                     .filter(other -> other.isLoose && !other.equals(operation) && past.gates(other))
                     .filter(gated -> events.age() - gated.begunAt > GATED_MILLIS)
                     .findFirst()
-                    .ifPresent(
-                            gated -> diverge(
-                                    "begun '" + operation.stored + "' while '" + gated.stored
-                                            + "' had to wait for the past: " + LIMITER_CURE));
+                    .ifPresent(gated -> diverge("begun '" + operation.stored + "' while '" + gated.stored
+                            + "' had to wait for the past: " + LIMITER_CURE));
         }
         if (isNew) {
             checkUnprompted("begun '" + operation.stored + "'", held);
         }
-        if (isNew && operation.isLoose && operation.binds() && past.awaitsLoose() && events.followsOwnQuiet(operation)) {
+        if (isNew
+                && operation.isLoose
+                && operation.binds()
+                && past.awaitsLoose()
+                && events.followsOwnQuiet(operation)) {
             open.all().forEach(this::noteDelay);
             delayed.ifPresent(step -> diverge("begun '" + operation.stored + "' after '" + step.stored
                     + "' took longer than at first: " + LIMITER_CURE));
