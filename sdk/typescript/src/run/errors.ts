@@ -90,7 +90,7 @@ export class RunErrors {
     const needsNoProbe = isFatal || (events.hasUnsavedError && behind.some((each) => each === this.#fresh));
     await events.markAttempt(needsNoProbe ? 'retry' : 'probe');
     const isSettled = needsNoProbe || kept.length > 0 || this.isFinal || isOfClass(error, PermanentError);
-    return hasMended && this.#repeated !== undefined && !isSettled;
+    return hasMended && (this.#repeated ?? events.repeatedTimeOut) !== undefined && !isSettled;
   }
 
   #judge(behind: readonly Thrown[], hasProbed: boolean, isFatal: boolean): void {

@@ -4,7 +4,6 @@ package io.unibus.ordinary;
 enum Cause {
     FORGOTTEN_ERROR(State.CURED, "A replay does the work of a step again whose error the handler has caught."),
     UNCHECKED_PATH(State.CURED, "A replay goes on when it takes another path."),
-    FAILED_TIME_OUT(State.CURED, "A native time-out outlives its attempt, although all later steps have failed."),
     PAUSING_BRANCH(State.CURED, "A replay holds a step while another branch pauses, which can fire its timer."),
 
     NEEDS_OPTION(State.REMAINS, "A handler lives on while it waits, unless its service parks at once."),

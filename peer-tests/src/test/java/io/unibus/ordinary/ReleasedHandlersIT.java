@@ -2,6 +2,7 @@ package io.unibus.ordinary;
 
 import static io.unibus.replay.WorkerTrees.THIS_TREE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.unibus.client.UnibusClient;
@@ -33,6 +34,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ReleasedHandlersIT {
     /** Keeps a burst of replays from delaying a handler beyond its timers. */
     private static final Duration PAUSE_PER_SERVICE = Duration.ofMillis(300);
+
+    /** Its loop catches errors and raises one at its end, so it needs the edit that the changelog shows. */
+    private static final String NEEDS_EDIT = "timeoutsinsidesteps";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -81,6 +85,12 @@ final class ReleasedHandlersIT {
     private void assertRight(ParkedService service, List<JobHandle> jobs, WorkerProcess worker) throws IOException {
         for (int number = 0; number < jobs.size(); number++) {
             JobHandle job = jobs.get(number);
+            if (service.handler().equals(NEEDS_EDIT)) {
+                assertThatThrownBy(() -> job.await(HangLimit.DURATION)).hasMessageContaining("mark them as independent");
+                assertThat(World.effects(worlds().resolve(service.name()), String.valueOf(number)))
+                        .containsExactly("shop 1");
+                continue;
+            }
             assertThat(job.await(HangLimit.DURATION).text())
                     .as("a result of %s", service.name())
                     .isEqualTo(service.result().replace("#", String.valueOf(number)));
