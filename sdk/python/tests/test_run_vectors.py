@@ -56,6 +56,8 @@ class Queue:
 
 
 def describe(event: RunEvent) -> str:
+    if event.kind == "keep":
+        return f"keep {event.use} {'/'.join(event.error.splitlines())}"
     error = json.loads(event.error or "{}")
     detail = f"try {error['try']}, pause {error['pause']}, parked {error['parked']}" if "try" in error else error and "error"
     words = event.kind, event.use, event.role, event.outer and f"in {event.outer}", detail, event.kind == "pace" and event.counts

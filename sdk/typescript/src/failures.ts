@@ -39,7 +39,7 @@ export function classOf(error: unknown): string {
 }
 
 /** Is `instanceof` for whatever was thrown. A revoked proxy throws even at that. */
-export function isOfClass(error: unknown, type: abstract new (...given: never[]) => Error): boolean {
+export function isOfClass<T extends Error>(error: unknown, type: abstract new (...given: never[]) => T): error is T {
   try {
     return error instanceof type;
   } catch {

@@ -42,6 +42,8 @@ class RunNotes:
         self.skipped: set[str] = set()
         self.failed_again: set[str] = set()
         """The steps whose `fail` has got its error from a later run."""
+        self.throwers: set[str] = set()
+        """The steps whose errors have failed an attempt. No `fail` is noted for that."""
         self.binds_from = 0
         """No beginning before this place binds, since an old worker may have left its path."""
         for place, event in enumerate(self.events):
@@ -68,10 +70,12 @@ class RunNotes:
                 self.begins.pop(event.use, None)
                 self.closings.pop(event.use, None)
                 self.failed_again.discard(event.use)
+                self.throwers.discard(event.use)
                 self.skipped.add(event.use)
             case "retry" | "probe":
                 self.marks -= {"retry", "probe"}
                 self.marks.add(event.kind)
+                self.throwers.update(id for id in event.counts.split("\n") if id in self.begins)
             case "pace":
                 self.marks.add("pace")
                 self.stuck_at.update(filter(None, [event.counts]))

@@ -125,6 +125,8 @@ class RunReplay:
             self.has_cut_probe_short = True
         elif not self._past.is_given_up(head.id):
             return head
+        if self._past.first_missed(first.id) is not None:  # the branch that it waits for may yet overtake it
+            return first
         operations.stop_deferring(first)
         return operations.head()
 
@@ -161,7 +163,7 @@ class RunReplay:
         operations = self._operations
         if not operations.is_busy():
             return False
-        if operations.polling or any(operations.new_work()):
+        if operations.polling or any(not self._past.beginning(step.id) for step in operations.new_work()):
             return self._wake_at(self._events.last_time + _WORK_SECONDS)
         missing = next(iter(self._past.binding.values()))
         return self._wake_at(self._events.last_time + 2 * missing.age_ms / 1000 + _MARGIN_SECONDS)

@@ -88,7 +88,8 @@ export class RunErrors {
       events.free(followers.map(({ id }) => id));
     }
     const needsNoProbe = isFatal || (events.hasUnsavedError && behind.some((each) => each === this.#fresh));
-    await events.markAttempt(needsNoProbe ? 'retry' : 'probe');
+    const throwers = behind.filter(({ isReplayed }) => !isReplayed).map(({ step }) => step.id);
+    await events.markAttempt(needsNoProbe ? 'retry' : 'probe', throwers);
     const isSettled = needsNoProbe || kept.length > 0 || this.isFinal || isOfClass(error, PermanentError);
     return hasMended && (this.#repeated ?? events.repeatedTimeOut) !== undefined && !isSettled;
   }
@@ -112,7 +113,7 @@ export class RunErrors {
     const isKeptRetry = step.keepsFailure && isOfClass(error, RetryAfterError);
     const thrown = { step, error, isReplayed, isKeptRetry, begun: this.#begun, followers: [] };
     if (isReplayed) this.#repeated ??= step.stored;
-    else this.#fresh = thrown;
+    else if (!this.#thrown.some((inner) => inner.error === error && inner.isReplayed)) this.#fresh = thrown;
     this.#thrown = [...this.#thrown.filter((each) => each.error !== error || each.step.outer.includes(step)), thrown];
   }
 

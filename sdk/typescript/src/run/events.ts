@@ -1,5 +1,7 @@
 // Rules 1 to 3 of docs/internals/job-runs.md.
 
+import { RetryAfterError } from '../errors.js';
+import { isOfClass } from '../failures.js';
 import { RunClock } from './clock.js';
 import type { RunEvent, RunHost } from './host.js';
 import type { RunOperation } from './operation.js';
@@ -134,6 +136,10 @@ export class RunEvents {
       else this.#unsavedErrors.set(step.stored, step);
       const error = 'tried' in failure ? failure.tried.text : freeze(failure.error);
       this.#note({ kind: 'fail', use: id, counts: counts || undefined, error });
+      if (step.keepsFailure && 'error' in failure && isOfClass(failure.error, RetryAfterError)) {
+        const { delayMs, code, message } = failure.error;
+        this.#note({ kind: 'keep', use: id, counts: counts || undefined, error: `${delayMs}\n${code}\n${message}` }); // for 0.7.0
+      }
     }
     this.#close('fail', step);
   }
@@ -173,12 +179,12 @@ export class RunEvents {
     this.#noteBeginning(step);
   }
 
-  /** Tells the next run that this attempt has failed, if that changes anything. */
-  async markAttempt(kind: 'retry' | 'probe'): Promise<void> {
+  /** Tells the next run that this attempt has failed by the errors of some steps, if that changes anything. */
+  async markAttempt(kind: 'retry' | 'probe', throwers: readonly string[]): Promise<void> {
     if (!(this.#hasUnfinished || this.#unsent.some(isFailure) || this.#past.hasUnfinished())) return;
     this.send();
     if (this.#past.marks.has(kind) && !this.#hasSentBeginning) return;
-    this.#note({ kind, use: '' });
+    this.#note({ kind, use: '', counts: throwers.join('\n') || undefined });
     await this.save();
   }
 

@@ -23,6 +23,8 @@ export class RunNotes {
   readonly skipped = new Set<string>();
   /** The steps whose `fail` has got its error from a later run. */
   readonly failedAgain = new Set<string>();
+  /** The steps whose errors have failed an attempt. No `fail` is noted for that. */
+  readonly throwers = new Set<string>();
   /** No beginning before this place binds, since an old worker may have left its path. */
   bindsFrom = 0;
 
@@ -61,12 +63,14 @@ export class RunNotes {
         this.begins.delete(id);
         this.closings.delete(id);
         this.failedAgain.delete(id);
+        this.throwers.delete(id);
         this.skipped.add(id);
         break;
       case 'retry':
       case 'probe':
         this.marks.delete(kind === 'retry' ? 'probe' : 'retry');
         this.marks.add(kind);
+        for (const step of event.counts?.split('\n') ?? []) if (this.begins.has(step)) this.throwers.add(step);
         break;
       case 'pace':
         this.marks.add(kind);

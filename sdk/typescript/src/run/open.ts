@@ -33,6 +33,11 @@ export class OpenOperations {
     return this.isPolling || this.#working().some(({ id }) => !this.#past.bindsInside(id));
   }
 
+  /** Says whether no earlier run shows how long the work may take. */
+  get hasUnnotedWork(): boolean {
+    return this.isPolling || this.#working().some(({ id }) => !this.#past.beginning(id));
+  }
+
   add(operation: RunOperation): void {
     const { marks } = this.#past;
     const isProbe = marks.size === 1 && marks.has('probe');

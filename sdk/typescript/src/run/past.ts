@@ -293,7 +293,8 @@ export class RunPast {
   #mayHaveActed(id: string): boolean {
     const begin = this.beginning(id);
     if (begin === undefined || begin.role === 'free' || this.onlyListens(begin)) return false;
-    return this.#fallbacks.has(id) || !this.isClosedAs(id, 'fail');
+    const hasFailedAttempt = this.#notes.throwers.has(id) && begin.prompt && !this.closing(id) && !this.isStored(nameIn(id));
+    return this.#fallbacks.has(id) || !(hasFailedAttempt || this.isClosedAs(id, 'fail'));
   }
 
   /** Returns the first tries that began after the handler had given up another operation in the same step, or outside of all. */

@@ -117,6 +117,7 @@ export class RunReplay {
     const first = lowest(this.#open.inState('deferred'), placeOf);
     if (!first) return head;
     if (head ? placeOf(head) < placeOf(first) || this.#overtakes(head) : this.#mayOvertake()) return head;
+    if (this.#past.firstMissed(first.id) !== undefined) return first; // the branch that it waits for may yet overtake it
     this.#open.lineUp(first);
     return this.#open.head();
   }
@@ -141,7 +142,7 @@ export class RunReplay {
   /** Returns whether working steps get more time to bring a binding one. They may wait for a lock around a new operation. */
   mayWorkLeadOn(): boolean {
     if (!this.#open.isBusy) return false;
-    return this.#wakeAt(this.#events.lastMs + (this.#open.hasNewWork ? WORK_MS : 2 * this.#firstBinding().ageMs + MARGIN_MS));
+    return this.#wakeAt(this.#events.lastMs + (this.#open.hasUnnotedWork ? WORK_MS : 2 * this.#firstBinding().ageMs + MARGIN_MS));
   }
 
   /** Takes a run in which nothing but new operations could go on. */

@@ -34,7 +34,9 @@ function log(line: string): void {
   console.error(line);
   const event = line.includes(' pace') ? 'pace' : line.includes('as in an earlier run') && 'stall';
   if (!event) return;
-  const current = latestRuns.get(/[0-9a-f]{32}/.exec(line)?.[0] ?? '');
+  const id = /[0-9a-f]{32}/.exec(line)?.[0];
+  if (!id && event === 'stall') return; // 0.6.0 names no job, and its stalls do not count
+  const current = latestRuns.get(id ?? '');
   if (!current) throw new Error(`No run is known for this warning: ${line}`);
   say(0, current.key, current.run, event, 0, line);
 }

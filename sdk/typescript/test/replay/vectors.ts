@@ -43,6 +43,7 @@ function codeOf(error: unknown): string | undefined {
 }
 
 function describe({ kind, use, role, outer, error, counts }: RunEvent): string {
+  if (kind === 'keep') return `keep ${use} ${error?.replaceAll('\n', '/')}`;
   const tried = JSON.parse(error || '{}');
   const detail = tried.try ? `try ${tried.try}, pause ${tried.pause}, parked ${tried.parked}` : error && 'error';
   return [kind, use, role, outer && `in ${outer}`, detail, kind === 'pace' && counts].filter(Boolean).join(' ');

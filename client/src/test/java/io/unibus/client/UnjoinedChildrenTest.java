@@ -143,6 +143,30 @@ final class UnjoinedChildrenTest {
         assertThat(sent).containsExactly("receipt");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void retryNeverSucceedsWithoutAChildOfAStoredStep(boolean hasRun) {
+        if (hasRun) {
+            serveMail();
+        }
+        JobHandle job = start(run -> {
+            run.step("notify", () -> run.spawn("mail", MAIL).name());
+            run.sleep("nap", MOMENT);
+            if (runs == 1) {
+                throw JobFailureException.permanent("broken", "as planned");
+            }
+        });
+        assertFails("broken", job);
+
+        job.retry();
+
+        if (hasRun) {
+            assertThat(job.await(LONG).text()).isEqualTo("ordered");
+        } else {
+            assertFails("cancelled", job);
+        }
+    }
+
     private JobHandle firstChildOf(JobHandle job) {
         return scene.jobs(world.alice)
                 .find(job.details().children().get(0).id())

@@ -99,6 +99,9 @@ final class VectorHost implements RunHost, RunThreads {
     }
 
     private static String describe(RunEvent event) {
+        if (event.kind() == RunEvent.Kind.KEEP) {
+            return "keep " + event.operation() + " " + event.error().replace('\n', '/');
+        }
         return Stream.of(
                         event.kind().name().toLowerCase(Locale.ROOT),
                         event.operation(),

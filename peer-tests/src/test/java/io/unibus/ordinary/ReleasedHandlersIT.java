@@ -86,7 +86,8 @@ final class ReleasedHandlersIT {
         for (int number = 0; number < jobs.size(); number++) {
             JobHandle job = jobs.get(number);
             if (service.handler().equals(NEEDS_EDIT)) {
-                assertThatThrownBy(() -> job.await(HangLimit.DURATION)).hasMessageContaining("mark them as independent");
+                assertThatThrownBy(() -> job.await(HangLimit.DURATION))
+                        .hasMessageContaining("mark them as independent");
                 assertThat(World.effects(worlds().resolve(service.name()), String.valueOf(number)))
                         .containsExactly("shop 1");
                 continue;

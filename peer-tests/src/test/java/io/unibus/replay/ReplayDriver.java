@@ -94,7 +94,8 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
         String event = "the fake job throws " + outcome;
         trial.tell(event, model -> model.attemptFailed(outcome));
         if (trial.ask(model -> model.isFinal(outcome))) {
-            return trial.countOf(event) < 3; // the second run may be a probe, and the third one a retry
+            // The second run may be a probe, and the third one a retry, at which a fake reopens each failed child.
+            return trial.countOf(event) < 3 && !trial.ask(ReplayModel::hasFailedChild);
         }
         if (outcome.startsWith("!flaky") || outcome.equals("!abandoned")) {
             return true;

@@ -394,7 +394,20 @@ final class ReplayModel {
     }
 
     void attemptFailed(String outcome) {
+        if (outcome.equals("!cancelled") && isRetried && lacksChildOfStoredStep()) {
+            mistake = outcome;
+        }
         require(deserved.contains(outcome) || outcome.equals(mistake), "an attempt fails without a cause", outcome);
+    }
+
+    /** Returns whether a child has not ended that no replay can spawn anew. */
+    private boolean lacksChildOfStoredStep() {
+        return Op.find(Op.Step.class, handler)
+                .filter(step -> outcomes.containsKey(step.id()))
+                .flatMap(step -> Op.find(Op.Spawn.class, step.body()))
+                .filter(spawn -> !isJoined(spawn))
+                .flatMap(spawn -> spawn.children().stream())
+                .anyMatch(child -> !childOfOutcome.containsValue(child.id()));
     }
 
     /** Takes a failure for good, and returns whether a retry makes sense. */
@@ -489,6 +502,10 @@ final class ReplayModel {
                         part + " in " + parts);
             }
         });
+    }
+
+    boolean hasFailedChild() {
+        return childOfOutcome.keySet().stream().anyMatch(outcome -> outcome.startsWith("!"));
     }
 
     boolean hasFinalFailureOfChild() {

@@ -55,6 +55,7 @@ final class PastNotes {
             case RETRY, PROBE -> {
                 marks.removeAll(Set.of(Kind.RETRY, Kind.PROBE));
                 marks.add(event.kind());
+                event.counts().lines().flatMap(id -> find(id).stream()).forEach(step -> step.hasFailedAttempt = true);
             }
             case PACE -> {
                 marks.add(Kind.PACE);

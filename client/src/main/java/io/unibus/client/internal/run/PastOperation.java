@@ -21,6 +21,9 @@ final class PastOperation {
     /** True if an old worker has noted its failure, and a later run has added the error. */
     boolean hasFailedAgain;
 
+    /** True if its error has failed an attempt. No closing is noted for that. */
+    boolean hasFailedAttempt;
+
     /** The role of its beginning, unless a later one has freed it. */
     Role role;
 

@@ -126,7 +126,7 @@ final class RunErrors {
     private void add(Thrown error) {
         if (error.isReplayed) {
             repeated = repeated.or(() -> Optional.of(error.step.stored));
-        } else {
+        } else if (thrown.values().stream().noneMatch(inner -> inner.error == error.error && inner.isReplayed)) {
             fresh = Optional.of(error);
         }
         if (incomplete.isEmpty() && !error.step.missingFields.isEmpty()) {
@@ -185,8 +185,12 @@ final class RunErrors {
                 || !kept.isEmpty()
                 || advice.filter(RunAdvice::isFinal).isPresent()
                 || StepFailures.isPermanent(error);
+        List<String> throwers = behind.stream()
+                .filter(each -> !each.isReplayed)
+                .map(each -> each.step.id)
+                .toList();
         return new Sequel(
-                events.markAttempt(isFresh || isFatal ? Kind.RETRY : Kind.PROBE),
+                events.markAttempt(isFresh || isFatal ? Kind.RETRY : Kind.PROBE, throwers),
                 hasMended && repeated.isPresent() && !isSettled,
                 advice);
     }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param role of an operation that begins
  * @param isPrompt whether an operation has begun in the handler's reaction to another event
  * @param counts those of the names inside a step that a replay does not run. In a {@code pace}, it is the id of a gated step.
+ *     In the mark of a failed attempt, it has the ids of the steps that have thrown its error, each on a line.
  *     In a loose beginning that a timer may have caused, it is the id of the event before it.
  * @param error the stored error of a step that has failed. In a {@code keep}, it is a delay, a code and a message, each on a line.
  */
@@ -37,7 +38,7 @@ public record RunEvent(
         END(1),
         FAIL(2),
         CANCEL(3),
-        /** Only workers of 0.7.0 and earlier write it. */
+        /** Repeats an error with a delay for workers of 0.7.0, and is all that those have noted of it. */
         KEEP(4),
         SKIP(5),
         RETRY(6),

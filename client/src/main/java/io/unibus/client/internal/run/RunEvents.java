@@ -212,6 +212,11 @@ final class RunEvents {
             }
             if (!isStopped) {
                 unsent.add(RunEvent.closing(Kind.FAIL, step.id, age(), open.innerCounts(step), step.error));
+                step.failure
+                        .filter(error -> step.option.keepsFailure() && step.failedTry.isEmpty())
+                        .flatMap(StepFailures::keptText)
+                        .ifPresent(text ->
+                                unsent.add(RunEvent.closing(Kind.KEEP, step.id, age(), open.innerCounts(step), text)));
             }
         }
         past.close(step.id);
@@ -275,14 +280,18 @@ final class RunEvents {
         noteBeginning(step);
     }
 
-    /** Tells the next run that this attempt has failed, if that changes anything. Returns whether the run must save for that. */
-    boolean markAttempt(Kind mark) {
+    /**
+     * Tells the next run that this attempt has failed, if that changes anything. Returns whether the run must save for that.
+     *
+     * @param throwers the ids of the steps whose new errors have failed it
+     */
+    boolean markAttempt(Kind mark, List<String> throwers) {
         boolean hasUnsent = unsent.stream().anyMatch(event -> event.kind() == Kind.FAIL || event.kind() == Kind.CANCEL);
         if (!(hasUnfinished || hasUnsent || past.hasUnfinished())) {
             return false; // the beginning of the step that has failed the attempt would bind
         }
         send();
-        return (!past.isMarked(mark) || hasSentBeginning) && mark(mark, "");
+        return (!past.isMarked(mark) || hasSentBeginning) && mark(mark, String.join("\n", throwers));
     }
 
     /**

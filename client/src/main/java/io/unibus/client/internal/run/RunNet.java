@@ -190,9 +190,15 @@ final class RunNet {
         if (!open.hasWork()) {
             return false;
         }
-        long quiet = hasNewWork()
+        long quiet = open.working().anyMatch(operation -> !past.hasBegun(operation.id))
                 ? WORK_MILLIS
-                : 2 * past.firstBinding().orElseThrow().beginning.age() + MARGIN_MILLIS;
+                : 2
+                                * past.firstBinding()
+                                        .or(past::firstLate)
+                                        .orElseThrow()
+                                        .beginning
+                                        .age()
+                        + MARGIN_MILLIS;
         // An alarm keeps its run in memory, so each is short.
         return !pace.hasReached(Math.min(events.ageOfLastEvent() + quiet, events.age() + MARGIN_MILLIS));
     }

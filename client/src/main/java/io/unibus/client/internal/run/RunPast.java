@@ -150,8 +150,15 @@ final class RunPast {
 
     private boolean mayHaveActed(PastOperation operation) {
         return operation.role != Role.FREE
-                && (fallbacks.contains(operation.id) || !operation.isClosedBy(Kind.FAIL))
+                && (fallbacks.contains(operation.id) || !hasFailed(operation))
                 && !listens(operation);
+    }
+
+    /** Returns false for a step that has failed an attempt if a timer may have caused it. */
+    private boolean hasFailed(PastOperation step) {
+        return step.closing.isPresent()
+                ? step.isClosedBy(Kind.FAIL)
+                : step.hasFailedAttempt && step.beginning.isPrompt() && !isStored(step.id);
     }
 
     /** Returns whether an operation is a question or a wait for a signal, by which a job does not act. */

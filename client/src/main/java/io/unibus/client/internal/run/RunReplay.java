@@ -115,6 +115,9 @@ final class RunReplay {
                 || head.map(first -> overtakes(first, deferred.get())).orElseGet(this::canGoOnWithoutErrors)) {
             return head;
         }
+        if (past.firstMissedBy(deferred.get().id).isPresent()) { // the branch that it waits for may yet overtake it
+            return deferred;
+        }
         deferred.get().isDeferred = false;
         return firstUndeferred();
     }

@@ -57,6 +57,13 @@ final class StepFailures {
         return unwrapped(thrown) instanceof JobFailureException chosen ? chosen.delay() : Optional.empty();
     }
 
+    /** Returns the three lines by which a worker of 0.7.0 repeats an error with a delay. */
+    static Optional<String> keptText(Throwable thrown) {
+        return unwrapped(thrown) instanceof JobFailureException chosen
+                ? chosen.delay().map(delay -> delay.toMillis() + "\n" + chosen.code() + "\n" + chosen.getMessage())
+                : Optional.empty();
+    }
+
     static boolean isPermanent(Throwable thrown) {
         return unwrapped(thrown) instanceof JobFailureException chosen
                 && chosen.delay().isEmpty();

@@ -41,6 +41,7 @@ final class JobDecisions {
     private static final int DIGEST_BYTES = 16;
 
     final JoinedNames joined = new JoinedNames();
+    final EnclosedChildren enclosed = new EnclosedChildren();
 
     private final QueueLog log;
     private final QueueAttempt attempt;
@@ -101,6 +102,7 @@ final class JobDecisions {
         List<StepNote> earlier =
                 ownNotes().stream().filter(note -> note.run() != attempt.token).toList();
         earlier.forEach(joined::load);
+        earlier.forEach(enclosed::load);
         return events.pastIn(earlier);
     }
 
@@ -153,6 +155,7 @@ final class JobDecisions {
 
     void note(RunEvent event) {
         events.add(event);
+        enclosed.note(event);
     }
 
     /**
@@ -189,7 +192,10 @@ final class JobDecisions {
                         .limit(Math.max(0, free) / DIGEST_BYTES)
                         .toList()
                 : List.of();
-        int space = Math.min(RunNotes.MAX_NOTE_BYTES, free - names.size() * DIGEST_BYTES);
+        List<BinaryId> inner = enclosed.lacking().stream()
+                .limit(Math.max(0, free) / DIGEST_BYTES - names.size())
+                .toList();
+        int space = Math.min(RunNotes.MAX_NOTE_BYTES, free - (names.size() + inner.size()) * DIGEST_BYTES);
         boolean isSave = step.name().startsWith(EVENT_STEP);
         if (!isSave && events.unclaimedBytes() > Math.max(0, space)) {
             saveEvents();
@@ -201,13 +207,14 @@ final class JobDecisions {
             synchronized (writeOrder) {
                 claimed = isSave ? events.forSave() : events.claim(space);
                 queued = writer.apply(
-                        claimed.isEmpty() && names.isEmpty()
+                        claimed.isEmpty() && names.isEmpty() && inner.isEmpty()
                                 ? failures
-                                : Optional.of(StepNote.encode(failures, attempt.token, claimed, names)));
+                                : Optional.of(StepNote.encode(failures, attempt.token, claimed, names, inner)));
             }
             isStored = waits.await(queued);
             if (isStored) {
                 joined.markStored(names);
+                enclosed.markStored(inner);
             }
             return isStored;
         } finally {

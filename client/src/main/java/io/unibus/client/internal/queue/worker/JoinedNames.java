@@ -43,6 +43,11 @@ final class JoinedNames {
                 || child.origin().token() <= lastOldJoin.get();
     }
 
+    /** Returns whether a note has the digest of a name. */
+    boolean isNoted(BinaryId digest) {
+        return stored.contains(digest);
+    }
+
     boolean mayLackAny() {
         return !unsaved.isEmpty();
     }

@@ -316,6 +316,15 @@ final class QuestionWaits {
         return StoredQuestion.undecidedAmong(job.stepNames(0)).indexOf(step) <= 0;
     }
 
+    /** Returns whether an older question lacks an answer. The branch of one that has it may wait for a lock around the later one. */
+    private boolean followsUnanswered(String step) {
+        return StoredQuestion.undecidedAmong(stepNames().toList()).stream()
+                .takeWhile(older -> !older.equals(step))
+                .flatMap(older -> read(older).stream())
+                .anyMatch(older ->
+                        firstAnswer(older, heardBy(older), deadlineOf(older)).isEmpty());
+    }
+
     private List<LedgerSignal> heardBy(StoredQuestion question) {
         return waits.query(job -> question.heardOf(
                 job.flow().signals(), log.members(), log.live().state().link()));
@@ -342,8 +351,7 @@ final class QuestionWaits {
         Optional<Duration> unbegun = timeout.filter(limit -> awaitsTurn(question, limit));
         long stored = unbegun.isPresent() ? QueueRecord.Wait.ENDLESS : deadlineOf(question);
         Optional<QuestionDecision> answer = firstAnswer(question, heard, stored);
-        boolean isBehind =
-                unbegun.isPresent() && turn == Turn.FOR_TIME_OUT && !waits.query(job -> isOldestOpen(job, step));
+        boolean isBehind = unbegun.isPresent() && turn == Turn.FOR_TIME_OUT && followsUnanswered(step);
         long deadline = answer.isEmpty() && unbegun.isPresent() && !isBehind
                 ? steps.storeDeadline(
                         question.decisionStep(), now + unbegun.get().toMillis())
@@ -351,8 +359,8 @@ final class QuestionWaits {
         if (answer.isEmpty() && deadline > now) {
             String prefix = StoredQuestion.signalOf(question.id());
             String renewal = question.renewalSignal();
-            ToIntFunction<LedgerJob> lacking =
-                    PendingWait.signalAfter(seen, name -> name.startsWith(prefix) || name.startsWith(renewal));
+            ToIntFunction<LedgerJob> lacking = PendingWait.signalAfter(
+                    seen, name -> isBehind || name.startsWith(prefix) || name.startsWith(renewal));
             throw new PendingWait.PendingException(new PendingWait(
                     "the answer to '" + question.terms().name() + "'",
                     deadline,

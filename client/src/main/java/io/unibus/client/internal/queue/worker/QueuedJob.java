@@ -138,7 +138,7 @@ final class QueuedJob
             return;
         }
         steps.run(same -> handleWith(handler));
-        if (attempt.hadChildren || host.hasSpawned()) {
+        if (attempt.hadChildren || host.hasSpawned() || decisions.enclosed.hasAny()) {
             unjoinedChildren().afterSuccess();
         }
     }

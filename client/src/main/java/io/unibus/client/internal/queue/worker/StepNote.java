@@ -17,13 +17,14 @@ import java.util.Optional;
  * @param run the token of the run that has written it; 0 if the note holds only failures
  * @param events by their numbers in that run
  * @param joined the digests of the names of children that the handler has begun to join, and that had no result
+ * @param enclosed the same of children that it has spawned inside a step
  */
-record StepNote(long run, Map<Integer, RunEvent> events, List<BinaryId> joined) {
+record StepNote(long run, Map<Integer, RunEvent> events, List<BinaryId> joined, List<BinaryId> enclosed) {
     static StepNote of(RecordNote note) {
         BinaryInput in = note.read();
         JoinFailures.read(in);
         if (in.isAtEnd()) {
-            return new StepNote(0, Map.of(), List.of());
+            return new StepNote(0, Map.of(), List.of(), List.of());
         }
         long run = in.number();
         Map<Integer, RunEvent> events = new HashMap<>();
@@ -31,20 +32,32 @@ record StepNote(long run, Map<Integer, RunEvent> events, List<BinaryId> joined) 
             int number = in.count();
             RunEvent.read(in).ifPresent(event -> events.put(number, event));
         });
-        List<BinaryId> joined = new ArrayList<>();
+        List<BinaryId> joined = digestsIn(in);
+        return new StepNote(run, events, joined, digestsIn(in));
+    }
+
+    private static List<BinaryId> digestsIn(BinaryInput in) {
+        List<BinaryId> digests = new ArrayList<>();
         if (!in.isAtEnd()) {
-            in.repeat(() -> joined.add(in.id()));
+            in.repeat(() -> digests.add(in.id()));
         }
-        return new StepNote(run, events, joined);
+        return digests;
     }
 
     /** Returns the stored form of a note, whose events are encoded already. */
     static RecordNote encode(
-            Optional<RecordNote> failures, long run, Map<Integer, byte[]> events, List<BinaryId> joined) {
+            Optional<RecordNote> failures,
+            long run,
+            Map<Integer, byte[]> events,
+            List<BinaryId> joined,
+            List<BinaryId> enclosed) {
         BinaryOutput out = failures.map(RecordNote::extend)
                 .orElseGet(() -> new BinaryOutput().number(0).number(0));
         out.number(run)
                 .list(events.entrySet(), event -> out.number(event.getKey()).raw(event.getValue()));
-        return new RecordNote(joined.isEmpty() ? out : out.list(joined, out::id));
+        if (!joined.isEmpty() || !enclosed.isEmpty()) {
+            out.list(joined, out::id);
+        }
+        return new RecordNote(enclosed.isEmpty() ? out : out.list(enclosed, out::id));
     }
 }
