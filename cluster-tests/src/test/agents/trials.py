@@ -71,7 +71,7 @@ async def error_of_a_tool_goes_to_the_model(anna: Customer) -> None:
     await anna.talk(calling(anna.lookup()), calling(anna.lookup()), calling(anna.refund()), DONE)
     expect(anna.effects(), ["lookup", "refund 48"])
     is_ai_sdk = anna.worker.command[-1] == "with-ai-sdk.ts"  # which alone gives the model the text too
-    expect(anna.seen("tool")[0], "Error: reset by peer" if is_ai_sdk else "Error: ConnectionResetError")
+    expect(anna.seen("tool")[0], '{"error":"Error: reset by peer"}' if is_ai_sdk else "Error: ConnectionResetError")
 
 
 @trial
