@@ -68,7 +68,7 @@ class RunReplay:
             return
         if not self._events.is_reacting and (gated := self._long_gated_beside(operation)):
             self._diverge_at(gated)  # as after a time-out that cancels nothing
-        elif self.is_holding and not self._past.beginning(operation.id) and self._operations.head():
+        elif self._holds_outcome() and not self._past.beginning(operation.id):
             self._check_unprompted(f"begun {operation.stored!r}")
 
     def check_cancel(self, operation: RunOperation) -> None:
@@ -79,7 +79,7 @@ class RunReplay:
             self._diverge(f"cancelled {operation.stored!r}, whose outcome an earlier run got: {_TIMER_CURE}")
         elif operation.table is self._operations.gated and self._past.binding and not self._events.is_reacting:
             self._diverge_at(operation)  # its time has passed while it could not start
-        elif self.is_holding and not self._past.closing(operation.id) and self._operations.head():
+        elif self._holds_outcome() and not self._past.closing(operation.id):
             self._check_unprompted(f"cancelled {operation.stored!r}")
 
     def check_return(self) -> None:
@@ -189,6 +189,9 @@ class RunReplay:
                 if was_held_back and not (operation.task or operation.outcome is not None):
                     self._operations.line_up(operation)
         self._order.change()
+
+    def _holds_outcome(self) -> bool:
+        return self.is_holding and bool(self._operations.deferred or self._operations.head())
 
     def _long_gated_beside(self, operation: RunOperation) -> RunOperation | None:
         gated = next(iter(self._operations.gated.values()), None)

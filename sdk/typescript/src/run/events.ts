@@ -34,6 +34,8 @@ export class RunEvents {
   readonly #unsavedErrors = new Map<string, RunOperation>();
   /** The errors and cancels by their ids, each with the number of the last operation that had begun by then. */
   readonly #unsentFailures = new Map<string, { failed: RunOperation; begun: number }>();
+  /** The errors with a delay of steps that keep failures, by the stored names. */
+  readonly #keeps = new Map<string, { use: string; counts: string; kept: RetryAfterError }>();
   #unsent: RunEvent[] = [];
   #begun = 0;
   #beginnings: number;
@@ -97,7 +99,9 @@ export class RunEvents {
     this.#hasUnfinished ||= mayFollowTimer;
     if (mayFollowTimer && this.#past.beginning(onlyRival.id) && this.#past.beginning(id)) this.repeatedTimeOut ??= onlyRival.stored;
     if (isIndependent) this.#certain.add(id);
+    this.#keeps.delete(operation.stored);
     if (this.#isNoting && !this.#past.beginning(id)) {
+      if (operation.binds) this.#noteKeeps();
       this.#noteBeginning(operation);
       this.#beginnings++;
       this.#hasDecided ||= mayFollowTimer || (this.#beginnings <= GUARDED_BEGINNINGS && this.#mayOvertake(operation, open));
@@ -136,10 +140,9 @@ export class RunEvents {
       else this.#unsavedErrors.set(step.stored, step);
       const error = 'tried' in failure ? failure.tried.text : freeze(failure.error);
       this.#note({ kind: 'fail', use: id, counts: counts || undefined, error });
-      if (step.keepsFailure && 'error' in failure && isOfClass(failure.error, RetryAfterError)) {
-        const { delayMs, code, message } = failure.error;
-        this.#note({ kind: 'keep', use: id, counts: counts || undefined, error: `${delayMs}\n${code}\n${message}` }); // for 0.7.0
-      }
+    }
+    if (step.keepsFailure && 'error' in failure && isOfClass(failure.error, RetryAfterError)) {
+      this.#keeps.set(step.stored, { use: id, counts, kept: failure.error });
     }
     this.#close('fail', step);
   }
@@ -248,6 +251,15 @@ export class RunEvents {
 
   #noteBeginning({ id, outer, binds }: RunOperation): void {
     this.#note({ kind: 'begin', use: id, outer: outer.at(-1)?.id, role: binds ? 'binds' : 'free', prompt: isPrompt() || undefined });
+  }
+
+  /** Lets a worker of 0.7.0 repeat the errors with a delay after which the handler has gone on. */
+  #noteKeeps(): void {
+    for (const { use, counts, kept } of this.#keeps.values()) {
+      const { delay_ms: delayMs, code, message } = JSON.parse(freeze(kept));
+      if (delayMs !== undefined) this.#note({ kind: 'keep', use, counts: counts || undefined, error: `${delayMs}\n${code}\n${message}` });
+    }
+    this.#keeps.clear();
   }
 
   #note(fields: Omit<RunEvent, 'ageMs'>): void {

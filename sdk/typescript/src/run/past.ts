@@ -29,6 +29,7 @@ export class RunPast {
   /** The places of the events that have yet to happen again, in their order. */
   readonly #awaited: number[] = [];
   readonly #fallbacks: Set<string>;
+  readonly #throwers: Set<string>;
   #void: Set<string>;
   /** Spares deriving a name for each open step after each change. */
   #mayHaveFailures = false;
@@ -42,6 +43,7 @@ export class RunPast {
       if (outer) this.#inner.set(outer, (this.#inner.get(outer) ?? new Set()).add(id));
     }
     this.#fallbacks = this.#fallbackIds();
+    this.#throwers = this.#throwerIds();
     this.#void = this.#voidIds();
     this.#await((id) => !this.#void.has(id));
   }
@@ -293,7 +295,7 @@ export class RunPast {
   #mayHaveActed(id: string): boolean {
     const begin = this.beginning(id);
     if (begin === undefined || begin.role === 'free' || this.onlyListens(begin)) return false;
-    const hasFailedAttempt = this.#notes.throwers.has(id) && begin.prompt && !this.closing(id) && !this.isStored(nameIn(id));
+    const hasFailedAttempt = this.#throwers.has(id) && !this.closing(id) && !this.isStored(nameIn(id));
     return this.#fallbacks.has(id) || !(hasFailedAttempt || this.isClosedAs(id, 'fail'));
   }
 
@@ -309,6 +311,17 @@ export class RunPast {
       if (this.isGivenUp(id) && !begins.has(nextTry(id))) givenUp.set(outer ?? '', Math.min(first, this.placeOfClosing(id) ?? first));
     }
     return fallbacks;
+  }
+
+  /** Returns the steps that have failed an attempt, unless a timer around an earlier step may have led to them. */
+  #throwerIds(): Set<string> {
+    const { throwers, begins, events } = this.#notes;
+    const isOvertaken = ([id, place]: [string, number]) => {
+      const { role, outer, ageMs } = this.event(place);
+      const isLate = (each: RunEvent) => each.kind === 'begin' && !each.prompt && Math.abs(each.ageMs - ageMs) >= LATE_MS;
+      return role === 'binds' && events.slice(place + 1, this.placeOfClosing(id)).some((each) => isLate(each) && each.outer === outer);
+    };
+    return new Set(throwers.size > 0 && [...begins].some(isOvertaken) ? [] : [...throwers].filter((id) => this.beginning(id)?.prompt));
   }
 
   /** Returns whether a timer that cancels nothing may have caused a beginning, after the step that began just before it. */

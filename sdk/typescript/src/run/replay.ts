@@ -67,7 +67,7 @@ export class RunReplay {
       this.#followsIndependent = false;
     }
     if (!this.isHolding) return;
-    if (!this.#past.beginning(id) && this.#open.head()) this.#checkUnprompted(`begun '${stored}'`);
+    if (!this.#past.beginning(id) && this.#hasHead()) this.#checkUnprompted(`begun '${stored}'`);
     const isLate = ({ kind, begunMs }: RunOperation) => kind === 'step' && this.#events.ageMs - begunMs > LONG_GATED_MS;
     const late = this.#past.binds && !isPrompt() && this.#open.inState('gated').find(isLate);
     if (late) this.#divergeAt(late);
@@ -79,7 +79,7 @@ export class RunReplay {
       this.#diverge(`withdrawn '${stored}', whose outcome an earlier run got: use the timeoutMs of the question itself`);
     } else if (state === 'gated' && this.#past.binds && !isPrompt()) {
       this.#divergeAt(question); // its time has passed while it could not start
-    } else if (this.isHolding && !this.#past.closing(id) && this.#open.head()) {
+    } else if (this.isHolding && !this.#past.closing(id) && this.#hasHead()) {
       this.#checkUnprompted(`withdrawn '${stored}'`);
     }
   }
@@ -193,6 +193,10 @@ export class RunReplay {
       const unrepeated = past.unrepeated();
       if (unrepeated.length > 0) this.skip(unrepeated);
     }
+  }
+
+  #hasHead(): boolean {
+    return this.#open.head() !== undefined || this.#open.inState('deferred').length > 0;
   }
 
   /** Returns whether an earlier run has gone on beside a step without its value, as after a native time-out. */

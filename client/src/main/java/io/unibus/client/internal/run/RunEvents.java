@@ -42,6 +42,9 @@ final class RunEvents {
     /** The steps whose errors are not saved, by their stored names, until the same step is tried again. */
     private final Map<String, RunOperation> unsavedErrors = new HashMap<>();
 
+    /** The events by which a worker of 0.7.0 repeats errors with a delay, by the stored names. They wait for another step to begin. */
+    private final Map<String, RunEvent> keeps = new HashMap<>();
+
     /** The threads that have got the outcome of a wait that no earlier run has closed. */
     private final Set<Thread> beyondPast = Collections.newSetFromMap(new WeakHashMap<>());
 
@@ -115,7 +118,14 @@ final class RunEvents {
         if (operation.isIndependent) {
             certain.add(operation.id);
         }
+        keeps.remove(operation.stored);
         if (!isStopped && !past.hasBegun(operation.id)) {
+            if (operation.binds()) {
+                keeps.values()
+                        .forEach(keep ->
+                                unsent.add(RunEvent.closing(Kind.KEEP, keep.operation(), age(), keep.counts(), keep.error())));
+                keeps.clear();
+            }
             noteBeginning(operation);
             newBeginnings++;
             hasDecided |= mayFollowTimer
@@ -212,13 +222,13 @@ final class RunEvents {
             }
             if (!isStopped) {
                 unsent.add(RunEvent.closing(Kind.FAIL, step.id, age(), open.innerCounts(step), step.error));
-                step.failure
-                        .filter(error -> step.option.keepsFailure() && step.failedTry.isEmpty())
-                        .flatMap(StepFailures::keptText)
-                        .ifPresent(text ->
-                                unsent.add(RunEvent.closing(Kind.KEEP, step.id, age(), open.innerCounts(step), text)));
             }
         }
+        step.failure
+                .filter(error -> step.option.keepsFailure() && step.failedTry.isEmpty())
+                .flatMap(StepFailures::keptText)
+                .ifPresent(text ->
+                        keeps.put(step.stored, RunEvent.closing(Kind.KEEP, step.id, 0, open.innerCounts(step), text)));
         past.close(step.id);
         happen(Kind.FAIL, step);
     }

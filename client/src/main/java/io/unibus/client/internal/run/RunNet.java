@@ -4,7 +4,9 @@ import io.unibus.client.internal.run.RunDivergence.Sequel;
 import io.unibus.client.internal.run.RunEvent.Kind;
 import io.unibus.client.internal.run.RunEvent.Role;
 import java.util.List;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /** Notices when a replay leaves the path of its past, before any new work starts. Guarded by its {@link RunOrder}. */
 final class RunNet {
@@ -40,8 +42,8 @@ final class RunNet {
     /** True if another thread has got an outcome sooner than it first did, so that a timer around that may decide otherwise. */
     private boolean hasHurriedThread;
 
-    /** A step of another thread that has been open for longer than it first took, so that a timer around it may have fired. */
-    private Optional<RunOperation> delayed = Optional.empty();
+    /** The steps of other threads that have been open for longer than they first took, so that timers around them may have fired. */
+    private final Set<RunOperation> delayed = new LinkedHashSet<>();
 
     RunNet(RunPast past, OpenOperations open, RunEvents events, RunPace pace) {
         this.past = past;
@@ -91,7 +93,7 @@ final class RunNet {
                 && past.awaitsLoose()
                 && events.followsOwnQuiet(operation)) {
             open.all().forEach(this::noteDelay);
-            delayed.ifPresent(step -> diverge("begun '" + operation.stored + "' after '" + step.stored
+            delayed.stream().filter(step -> past.is(step.id, past::hasLooseFollower)).findFirst().ifPresent(step -> diverge("begun '" + operation.stored + "' after '" + step.stored
                     + "' took longer than at first: " + LIMITER_CURE));
         }
     }
@@ -103,11 +105,11 @@ final class RunNet {
                 && (past.isStored(operation) || past.failureOf(operation.id).isPresent())
                 && past.closingOf(operation.id).isPresent()
                 && events.age() - operation.begunAt > past.durationOf(operation.id) + GATED_MILLIS) {
-            delayed = Optional.of(operation);
+            delayed.add(operation);
         }
     }
 
-    /** Takes an interrupt. That of a loose operation may be no timer's, as with {@code invokeAny}, so it never makes the job stuck. */
+    /** Takes an interrupt. That of a loose operation may be no timer's, as with {@code invokeAny}, so it alone makes no job stuck. */
     void checkCancel(RunOperation operation, Optional<RunOperation> held) {
         if (operation.isLoose && past.isPaced()) {
             noteDelay(operation);

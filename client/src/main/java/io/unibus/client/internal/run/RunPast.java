@@ -65,6 +65,9 @@ final class RunPast {
                 .forEach(operation -> inner.computeIfAbsent(operation.beginning.outer(), first -> new ArrayList<>())
                         .add(operation.id));
         findFallbacks(events);
+        if (all().anyMatch(step -> step.hasFailedAttempt) && all().anyMatch(step -> isOvertaken(step, events))) {
+            all().forEach(step -> step.hasFailedAttempt = false); // that timer may have led to them
+        }
         voided.addAll(voidIds());
         all().filter(operation -> !voided.contains(operation.id)).forEach(this::await);
     }
@@ -88,6 +91,15 @@ final class RunPast {
                 givenUp.merge(outer, operation.to, Math::min);
             }
         }
+    }
+
+    private static boolean isOvertaken(PastOperation step, List<RunEvent> events) {
+        return step.role == Role.BINDS
+                && events.subList(step.from + 1, Math.min(step.to, events.size())).stream()
+                        .anyMatch(event -> event.kind() == Kind.BEGIN
+                                && !event.isPrompt()
+                                && event.outer().equals(step.beginning.outer())
+                                && Math.abs(event.age() - step.beginning.age()) >= RunEvents.LATE_MILLIS);
     }
 
     /** Returns whether a timer that cancels nothing may have caused a beginning, after the step that began just before it. */

@@ -1,5 +1,7 @@
 package io.unibus.client.internal.run;
 
+import io.unibus.protocol.JsonObject;
+import io.unibus.client.internal.run.error.StoredErrors;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.call.HandlerErrors;
@@ -59,9 +61,10 @@ final class StepFailures {
 
     /** Returns the three lines by which a worker of 0.7.0 repeats an error with a delay. */
     static Optional<String> keptText(Throwable thrown) {
-        return unwrapped(thrown) instanceof JobFailureException chosen
-                ? chosen.delay().map(delay -> delay.toMillis() + "\n" + chosen.code() + "\n" + chosen.getMessage())
-                : Optional.empty();
+        return delayIn(thrown)
+                .map(delay -> JsonObject.parse(StoredErrors.freeze(unwrapped(thrown)).getBytes(StandardCharsets.UTF_8)))
+                .filter(error -> error.number("delay_ms").isPresent())
+                .map(error -> error.requiredLong("delay_ms") + "\n" + error.requiredString("code") + "\n" + error.requiredString("message"));
     }
 
     static boolean isPermanent(Throwable thrown) {

@@ -17,11 +17,11 @@ import java.util.concurrent.ConcurrentHashMap;
 final class EnclosedChildren {
     private final Set<BinaryId> stored = ConcurrentHashMap.newKeySet();
 
-    /** The stored names of the operations that have begun inside a step. */
-    private final Set<String> inner = ConcurrentHashMap.newKeySet();
+    /** For each operation that has begun inside a step, the stored name of that step. */
+    private final Map<String, String> outerSteps = new ConcurrentHashMap<>();
 
-    /** The undelayed children of this run's spawns, until a note has them. */
-    private final Map<String, List<String>> unsaved = new ConcurrentHashMap<>();
+    /** The undelayed children of this run's spawns. */
+    private final Map<String, List<String>> spawned = new ConcurrentHashMap<>();
 
     void load(StepNote note) {
         stored.addAll(note.enclosed());
@@ -30,12 +30,12 @@ final class EnclosedChildren {
 
     void note(RunEvent event) {
         if (!event.outer().isEmpty()) {
-            inner.add(RunEvent.nameIn(event.operation()));
+            outerSteps.put(RunEvent.nameIn(event.operation()), RunEvent.nameIn(event.outer()));
         }
     }
 
     void add(String spawn, Map<String, JobRequest> children) {
-        unsaved.put(
+        spawned.put(
                 spawn,
                 children.entrySet().stream()
                         .filter(child -> child.getValue().delay().isEmpty()
@@ -44,28 +44,20 @@ final class EnclosedChildren {
                         .toList());
     }
 
-    /** Returns the digests for the next note. */
-    List<BinaryId> lacking() {
-        return unsaved.entrySet().stream()
-                .filter(spawn -> inner.contains(spawn.getKey()))
+    /** Returns the digests for the note of a step. */
+    List<BinaryId> inside(String step) {
+        return spawned.entrySet().stream()
+                .filter(spawn -> step.equals(outerSteps.get(spawn.getKey())))
                 .flatMap(spawn -> spawn.getValue().stream())
                 .map(JoinFailures::digestOf)
-                .filter(digest -> !stored.contains(digest))
                 .toList();
-    }
-
-    void markStored(List<BinaryId> digests) {
-        stored.addAll(digests);
-        unsaved.entrySet()
-                .removeIf(spawn -> inner.contains(spawn.getKey())
-                        && spawn.getValue().stream().map(JoinFailures::digestOf).allMatch(stored::contains));
     }
 
     boolean hasAny() {
         return !stored.isEmpty();
     }
 
-    /** Returns the digests of those that a job no longer has. Call it with the ledger's monitor. */
+    /** Returns the digests of those in earlier runs' notes that a job no longer has. Call it with the ledger's monitor. */
     Set<BinaryId> droppedBy(LedgerJob parent) {
         Set<BinaryId> dropped = new HashSet<>(stored);
         if (!dropped.isEmpty()) {

@@ -192,7 +192,7 @@ final class JobDecisions {
                         .limit(Math.max(0, free) / DIGEST_BYTES)
                         .toList()
                 : List.of();
-        List<BinaryId> inner = enclosed.lacking().stream()
+        List<BinaryId> inner = enclosed.inside(step.name()).stream()
                 .limit(Math.max(0, free) / DIGEST_BYTES - names.size())
                 .toList();
         int space = Math.min(RunNotes.MAX_NOTE_BYTES, free - (names.size() + inner.size()) * DIGEST_BYTES);
@@ -214,7 +214,6 @@ final class JobDecisions {
             isStored = waits.await(queued);
             if (isStored) {
                 joined.markStored(names);
-                enclosed.markStored(inner);
             }
             return isStored;
         } finally {

@@ -43,9 +43,9 @@ final class JoinedNames {
                 || child.origin().token() <= lastOldJoin.get();
     }
 
-    /** Returns whether a note has the digest of a name. */
-    boolean isNoted(BinaryId digest) {
-        return stored.contains(digest);
+    /** Returns whether an earlier run may have joined the child with this digest. */
+    boolean mayHave(BinaryId digest) {
+        return stored.contains(digest) || lastOldJoin.get() > 0;
     }
 
     boolean mayLackAny() {

@@ -72,10 +72,10 @@ final class UnjoinedChildren {
 
     /** Takes the success of the handler. It ends the attempt while a child is open, and throws if one has failed. */
     void afterSuccess() {
-        if (!waits.query(decisions.enclosed::droppedBy).stream().allMatch(decisions.joined::isNoted)) {
+        if (!waits.query(decisions.enclosed::droppedBy).stream().allMatch(decisions.joined::mayHave)) {
             throw JobFailureException.permanent(
                     CallException.CANCELLED,
-                    "the handler has returned, but a child was cancelled when the job failed, and a retry cannot spawn it anew"
+                    "the handler has returned, but a child was cancelled before this retry, which cannot spawn it anew"
                             + " inside its stored step: submit that child's work as a job, and spawn children outside of steps");
         }
         Set<String> awaited = withoutDelayed(waits.query(job -> job.flow().children().stream()
