@@ -122,8 +122,8 @@ final class RunEvents {
         if (!isStopped && !past.hasBegun(operation.id)) {
             if (operation.binds()) {
                 keeps.values()
-                        .forEach(keep ->
-                                unsent.add(RunEvent.closing(Kind.KEEP, keep.operation(), age(), keep.counts(), keep.error())));
+                        .forEach(keep -> unsent.add(
+                                RunEvent.closing(Kind.KEEP, keep.operation(), age(), keep.counts(), keep.error())));
                 keeps.clear();
             }
             noteBeginning(operation);

@@ -3,8 +3,8 @@ package io.unibus.client.internal.run;
 import io.unibus.client.internal.run.RunDivergence.Sequel;
 import io.unibus.client.internal.run.RunEvent.Kind;
 import io.unibus.client.internal.run.RunEvent.Role;
-import java.util.List;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -93,8 +93,11 @@ final class RunNet {
                 && past.awaitsLoose()
                 && events.followsOwnQuiet(operation)) {
             open.all().forEach(this::noteDelay);
-            delayed.stream().filter(step -> past.is(step.id, past::hasLooseFollower)).findFirst().ifPresent(step -> diverge("begun '" + operation.stored + "' after '" + step.stored
-                    + "' took longer than at first: " + LIMITER_CURE));
+            delayed.stream()
+                    .filter(step -> past.is(step.id, past::hasLooseFollower))
+                    .findFirst()
+                    .ifPresent(step -> diverge("begun '" + operation.stored + "' after '" + step.stored
+                            + "' took longer than at first: " + LIMITER_CURE));
         }
     }
 

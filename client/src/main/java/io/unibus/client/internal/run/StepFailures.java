@@ -1,13 +1,13 @@
 package io.unibus.client.internal.run;
 
-import io.unibus.protocol.JsonObject;
-import io.unibus.client.internal.run.error.StoredErrors;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.call.HandlerErrors;
+import io.unibus.client.internal.run.error.StoredErrors;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobSleepException;
+import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
@@ -62,9 +62,11 @@ final class StepFailures {
     /** Returns the three lines by which a worker of 0.7.0 repeats an error with a delay. */
     static Optional<String> keptText(Throwable thrown) {
         return delayIn(thrown)
-                .map(delay -> JsonObject.parse(StoredErrors.freeze(unwrapped(thrown)).getBytes(StandardCharsets.UTF_8)))
+                .map(delay ->
+                        JsonObject.parse(StoredErrors.freeze(unwrapped(thrown)).getBytes(StandardCharsets.UTF_8)))
                 .filter(error -> error.number("delay_ms").isPresent())
-                .map(error -> error.requiredLong("delay_ms") + "\n" + error.requiredString("code") + "\n" + error.requiredString("message"));
+                .map(error -> error.requiredLong("delay_ms") + "\n" + error.requiredString("code") + "\n"
+                        + error.requiredString("message"));
     }
 
     static boolean isPermanent(Throwable thrown) {
