@@ -1,7 +1,7 @@
 // Rules 11 and 12 of docs/internals/job-runs.md.
 
 import { PermanentError, RetryAfterError } from '../errors.js';
-import { causesOf, isOfClass } from '../failures.js';
+import { causesOf, isOfClass, isWrongArgument } from '../failures.js';
 import type { RunEvents } from './events.js';
 import type { Outcome, RunOperation } from './operation.js';
 import type { RunOrder } from './order.js';
@@ -90,7 +90,7 @@ export class RunErrors {
     const needsNoProbe = isFatal || (events.hasUnsavedError && behind.some((each) => each === this.#fresh));
     const throwers = behind.filter(({ isReplayed }) => !isReplayed).map(({ step }) => step.id);
     await events.markAttempt(needsNoProbe ? 'retry' : 'probe', throwers);
-    const isSettled = needsNoProbe || kept.length > 0 || this.isFinal || isOfClass(error, PermanentError);
+    const isSettled = needsNoProbe || kept.length > 0 || this.isFinal || isOfClass(error, PermanentError) || isWrongArgument(error);
     return hasMended && (this.#repeated ?? events.repeatedTimeOut) !== undefined && !isSettled;
   }
 

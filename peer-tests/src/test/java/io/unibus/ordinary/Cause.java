@@ -4,6 +4,7 @@ package io.unibus.ordinary;
 enum Cause {
     FORGOTTEN_ERROR(State.CURED, "A replay does the work of a step again whose error the handler has caught."),
     UNCHECKED_PATH(State.CURED, "A replay goes on when it takes another path."),
+    FAILED_TIME_OUT(State.CURED, "A native time-out outlives its attempt, although all later steps have failed."),
     PAUSING_BRANCH(State.CURED, "A replay holds a step while another branch pauses, which can fire its timer."),
 
     NEEDS_OPTION(State.REMAINS, "A handler lives on while it waits, unless its service parks at once."),
@@ -18,6 +19,7 @@ enum Cause {
     CHANGED_PATH(State.NEW, "A job stops if its replay takes another path."),
     ALERT(State.NEW, "An error is final once a step has followed it, even if that step only sends an alert."),
     LATE_RETHROW(State.NEW, "An error is final once a loop has gone on to its next step."),
+    FAILED_LOOP(State.NEW, "So it is if that step fails too, like an undo. The release stores nothing of such a run."),
     ADDED_STEP(State.NEW, "A step before a stored one looks like another path."),
     REMOVED_STEP(State.NEW, "A wait that does not follow its step looks like another path."),
     UNSENT_ROWS(State.NEW, "A loop that leaves out its finished steps looks like another path."),

@@ -2,9 +2,10 @@ package io.unibus.ordinary;
 
 import static io.unibus.ordinary.Cause.ALERT;
 import static io.unibus.ordinary.Cause.EARLIER_TIME_OUT;
+import static io.unibus.ordinary.Cause.FAILED_LOOP;
+import static io.unibus.ordinary.Cause.FAILED_TIME_OUT;
 import static io.unibus.ordinary.Cause.FINAL_TIME_OUT;
 import static io.unibus.ordinary.Cause.FORGOTTEN_ERROR;
-import static io.unibus.ordinary.Cause.LATE_RETHROW;
 import static io.unibus.ordinary.Cause.LIMIT_OF_ALL_JOBS;
 import static io.unibus.ordinary.Cause.NEEDS_OPTION;
 import static io.unibus.ordinary.Cause.OPEN_TRANSACTION;
@@ -96,16 +97,22 @@ final class Expectations {
 
             // Time-outs that the handler catches
             handler("caughtTimeOuts")
+                    .onlyIn(TYPESCRIPT)
+                    .effects(2, "shop")
+                    .attempts(2, 2)
+                    .errorNames("shop")
+                    .but(always(FAILED_TIME_OUT, FAILS)),
+            handler("caughtTimeOuts")
+                    .onlyIn(JAVA, PYTHON)
                     .effects(2, "shop")
                     .attempts(2, 2)
                     .errorNames("shop")
                     .but(always(FINAL_TIME_OUT, FAILS)),
-            // It makes the calls of a saga whose undo has failed.
             handler("timeOutsInsideSteps")
                     .effects(2, "shop")
                     .attempts(2, 2)
                     .errorNames("final", "independent")
-                    .but(always(LATE_RETHROW, FAILS)),
+                    .but(always(FAILED_LOOP, FAILS)),
             handler("signalBesideStep").result("confirmed").but(always(EARLIER_TIME_OUT, RESULT)),
             handler("fallbackThenError").backlog(2, 1).effects("invoice").attempts(2, 2),
             handler("fallbackThenTimeOut")

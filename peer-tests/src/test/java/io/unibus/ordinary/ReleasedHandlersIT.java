@@ -58,8 +58,8 @@ final class ReleasedHandlersIT {
                         .connect();
                 WorkerProcess worker = startWorker(language, fixture, node)) {
             for (ParkedService service : services) {
-                service.startOn(worker);
                 jobsOf(service, alice).forEach(ReleasedHandlersIT::wake);
+                service.startOn(worker);
                 Thread.sleep(PAUSE_PER_SERVICE.toMillis());
             }
 

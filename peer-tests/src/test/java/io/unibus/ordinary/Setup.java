@@ -34,8 +34,10 @@ enum Setup {
         return Math.max(0, turns.size() - 2);
     }
 
-    /** Returns whether a cause may show. A job that waits since the release must not suffer from one that only this tree has. */
+    /** Returns whether a cause may show. A job that waits since the release must not suffer from one that only this tree has, unless it looks new. */
     boolean admits(Cause cause) {
-        return cause.affects(turns.get(0)) || (cause.affects(RELEASE) && turns.contains(RELEASE));
+        return (cause == Cause.FAILED_LOOP && turns.contains(THIS_TREE))
+                || cause.affects(turns.get(0))
+                || (cause.affects(RELEASE) && turns.contains(RELEASE));
     }
 }

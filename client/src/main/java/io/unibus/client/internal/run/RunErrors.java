@@ -2,6 +2,7 @@ package io.unibus.client.internal.run;
 
 import io.unibus.client.internal.call.HandlerErrors;
 import io.unibus.client.internal.run.RunEvent.Kind;
+import io.unibus.protocol.MalformedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -184,7 +185,8 @@ final class RunErrors {
                 || isFatal
                 || !kept.isEmpty()
                 || advice.filter(RunAdvice::isFinal).isPresent()
-                || StepFailures.isPermanent(error);
+                || StepFailures.isPermanent(error)
+                || error instanceof MalformedException;
         List<String> throwers = behind.stream()
                 .filter(each -> !each.isReplayed)
                 .map(each -> each.step.id)

@@ -51,6 +51,9 @@ final class RunEvents {
     /** The age of each thread's last event. */
     private final Map<Thread, Long> lastAges = new WeakHashMap<>();
 
+    /** The age at which the handler's own thread has got a new error, unless it has begun an operation since. */
+    private Optional<Long> handlerErrorAge = Optional.empty();
+
     private Optional<Happening> last = Optional.empty();
     private Optional<Thread> firstLooseThread = Optional.empty();
     private boolean hasSeveralLooseThreads;
@@ -119,6 +122,7 @@ final class RunEvents {
             certain.add(operation.id);
         }
         keeps.remove(operation.stored);
+        handlerErrorAge = handlerErrorAge.filter(age -> operation.isLoose);
         if (!isStopped && !past.hasBegun(operation.id)) {
             if (operation.binds()) {
                 keeps.values()
@@ -229,6 +233,9 @@ final class RunEvents {
                 .flatMap(StepFailures::keptText)
                 .ifPresent(text ->
                         keeps.put(step.stored, RunEvent.closing(Kind.KEEP, step.id, 0, open.innerCounts(step), text)));
+        if (isNew && !step.isLoose && step.outer.isEmpty() && step.failedTry.isEmpty()) {
+            handlerErrorAge = Optional.of(age());
+        }
         past.close(step.id);
         happen(Kind.FAIL, step);
     }
@@ -326,6 +333,10 @@ final class RunEvents {
     /** Returns whether the run must save before it starts a new step or spawn. */
     boolean hasDecided() {
         return (hasDecided || !unsavedErrors.isEmpty()) && !past.binds();
+    }
+
+    Optional<Long> handlerErrorAge() {
+        return handlerErrorAge;
     }
 
     boolean hasUnsavedError() {

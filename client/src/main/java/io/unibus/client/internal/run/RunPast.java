@@ -392,6 +392,11 @@ final class RunPast {
         return loose.ceilingKey(operation.hasFailedAgain ? Math.max(place, notes.bindsFrom) : place) != null;
     }
 
+    /** Returns whether a loose step has not begun again that had closed before an operation began. */
+    boolean lacksLooseBefore(String id) {
+        return is(id, own -> loose.headMap(own.from).values().stream().anyMatch(other -> other.to < own.from));
+    }
+
     /** Returns whether an old worker has run the job since an operation began. */
     boolean isOld(String id) {
         return is(id, operation -> operation.from < notes.bindsFrom);

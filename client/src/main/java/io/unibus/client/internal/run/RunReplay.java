@@ -196,7 +196,8 @@ final class RunReplay {
         boolean isTimed = canCome
                 && !overdue.contains(missed.place())
                 && (event.kind() == Kind.CANCEL || (event.kind() == Kind.BEGIN && !event.isPrompt()));
-        if (isTimed && wereAllOpenAt(missed.place())) {
+        boolean hasJumpedLine = past.isPaced() && past.lacksLooseBefore(head.id); // its own pace lets timers fire
+        if (isTimed && wereAllOpenAt(missed.place()) && !hasJumpedLine) {
             if (isHeldTooLong(head)) {
                 net.diverge("held '" + head.stored + "' for longer than it first took");
                 return true;

@@ -171,7 +171,12 @@ final class RunTurns {
                 .filter(operation -> !past.is(operation.id, PastOperation::isUnfinished))
                 .toList();
         if (events.hasDecided() && ready.stream().anyMatch(RunOperation::binds)) {
-            requests.save();
+            // The handler may be about to end with its error, which a step of another thread would then make final.
+            if (events.handlerErrorAge()
+                    .map(age -> pace.hasReached(age + RunPace.REACTION_MILLIS))
+                    .orElse(true)) {
+                requests.save();
+            }
             return false;
         }
         for (RunOperation operation : ready) {
