@@ -124,10 +124,17 @@ final class BranchTrial {
         return breach().isEmpty();
     }
 
-    /** Returns whether the library is to blame for a breach. It is not for an overloaded machine, or for a stuck job that ignores the guide. */
+    /** Returns whether the library is to blame for a breach. It is not for an overloaded machine, or for a stop behind a limiter in random order. */
     boolean isWrong() {
-        return breach().filter(kind -> kind != Breach.OVERLOAD && (kind != Breach.STUCK || followsGuide()))
+        return breach().filter(kind -> kind != Breach.OVERLOAD && !(kind.isLoud() && hasRandomOrder()))
                 .isPresent();
+    }
+
+    /** Returns whether its steps pass a limiter in a random order, as threads always do. The changelog shows the edit for that. */
+    private boolean hasRandomOrder() {
+        return !followsGuide()
+                || (language == Language.JAVA
+                        && handler.find(BranchOp.Limit.class).findAny().isPresent());
     }
 
     boolean isLoud() {

@@ -286,6 +286,12 @@ final class BranchesIT {
         if (!wrong.isEmpty()) {
             fail(title + ":\n" + describe(wrong));
         }
+        assertThat(new BranchCounts(trials)
+                        .loud().stream()
+                                .filter(trial -> !trial.breach().equals(Optional.of(EffectJudge.Breach.OVERLOAD)))
+                                .map(BranchTrial::headline))
+                .as("the handlers of %s that fail or stay stuck", title)
+                .hasSizeLessThanOrEqualTo(trials.size() / 100);
     }
 
     /** Returns the headlines of trials, and then the shortest traces. */
