@@ -100,6 +100,22 @@ async function keepsFocusAndSelectionWhenARoomComes(page) {
   assert.deepEqual(await page.evaluate(() => [document.activeElement.id, getSelection().toString()]), ['list', 'team.03']);
 }
 
+/** The node has a budget of 500 MiB. */
+async function warnsWhenNoFurtherQueueFits(page) {
+  const storage = page.locator('#storage');
+  await storage.getByText('Reserved for queues and own streams: 0 B of 500 MiB').waitFor();
+  await storage.getByText(/^Budgets, within a disk share of \d/).waitFor();
+  await storage.getByText(/^Shared histories: 0 B of \d/).waitFor();
+  await storage.getByText(/^Files: 0 B of \d/).waitFor();
+  assert.equal(await storage.locator('.state.warning').count(), 0);
+  await step('create the last queue that fits');
+  await askNow(page);
+  const reserved = storage.getByText('Reserved for queues and own streams: 368 MiB of 500 MiB');
+  assert.equal(await reserved.locator('progress').evaluate((bar) => bar.position), 368 / 500);
+  await storage.getByText('Only 132 MiB are left, and a queue of the default size needs 368 MiB.').waitFor();
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/console-budgets.png`, fullPage: true });
+}
+
 async function saysThatItLostItsNode(page) {
   await step('stop the node');
   await askNow(page);
@@ -125,6 +141,7 @@ await withBrowser(async (open) => {
   await tellsMissingReplicasFromThoseBehind(page);
   await givesNothingToAnotherOrigin(open);
   await keepsFocusAndSelectionWhenARoomComes(page);
+  await warnsWhenNoFurtherQueueFits(page);
   await saysThatItLostItsNode(page);
   assert.deepEqual([...methods], ['GET']);
 });

@@ -29,12 +29,18 @@ async function type(page, text) {
   await page.keyboard.press('Enter');
 }
 
-/** @type {(page: Page, text: string) => Promise<Locator>} */
+/**
+ * Lets Bob repeat the text as a message of the type text/markdown, and returns that.
+ * @type {(page: Page, text: string) => Promise<Locator>}
+ */
 async function say(page, text) {
-  const messages = page.locator('.message:not(.outgoing)');
+  const messages = page.locator('.message', { has: page.locator('.name', { hasText: 'Bob' }) });
   const message = messages.nth(await messages.count());
   await type(page, text);
   await message.waitFor();
+  const own = page.locator('.message:not(.outgoing)', { has: page.locator('.tag') }).last();
+  assert.equal(await own.locator('.text').textContent(), text);
+  assert.equal(await own.locator('.text :not(div, p, span, strong, code, a[href^="http"])').count(), 0);
   return message;
 }
 

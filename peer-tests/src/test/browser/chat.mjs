@@ -94,6 +94,7 @@ async function ownerInvitesAndRemoves(page) {
   await page.keyboard.type('Carol');
   await page.keyboard.press('Enter');
   assert.match(await page.getByLabel('The command to join').inputValue(), /^unibus join \S{40,}$/);
+  assert.equal(await page.locator('dialog .banner').count(), 0, 'a newcomer can use it');
   await page.keyboard.press('Escape');
   const fingerprint = await page.locator('#fingerprint').textContent();
   await press(page, `Remove ${name}`);

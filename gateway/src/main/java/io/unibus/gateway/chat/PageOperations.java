@@ -23,7 +23,6 @@ final class PageOperations {
             "invitations.list",
             "members.list",
             "members.remove",
-            "strings.create",
             "publish",
             "page",
             "subscribe",
@@ -71,6 +70,9 @@ final class PageOperations {
         own.put("queue.apply", inRoom((room, params) -> changes.apply(params.requiredInteger("selection"))));
         own.put("queue.conversations", inRoom((room, params) -> ConversationReports.latest(room.jobs())));
         own.put("queue.conversation", inTurn((room, params) -> ConversationReports.end(room.jobs(), params)));
+        own.put(
+                "members.invite",
+                new Operation(OpenRequest.Kind.SHORT, Operation.Place.WORKER, PageInvitation::create));
         own.put("files.link", inRoom((room, params) -> downloads.link(room.files(), params.requiredText("id"))));
     }
 

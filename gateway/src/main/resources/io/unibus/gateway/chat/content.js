@@ -2,7 +2,7 @@
 
 /** @import { Content, FileReference } from './types.js' */
 /**
- * @typedef {{ kind: 'markdown' | 'code', type: string, text: string }} TextPiece
+ * @typedef {{ kind: 'markdown' | 'plain' | 'code', type: string, text: string, isCut?: boolean }} TextPiece
  * @typedef {{ kind: 'bytes', type: string, chunks: Uint8Array<ArrayBuffer>[], size: number }} BytesPiece
  * @typedef {{ kind: 'file', type: string, file: FileReference }} FilePiece
  * @typedef {TextPiece | BytesPiece | FilePiece} Piece
@@ -10,9 +10,10 @@
 
 export const UNTYPED = 'application/octet-stream';
 const DOCUMENT = /^[^;]*(html|svg)/i;
-const PROSE = /^text\/(plain|markdown)(;|$)/i;
+const PLAIN = /^text\/plain(;|$)/i;
+const MARKDOWN = /^text\/markdown(;|$)/i;
 const TEXTUAL = /^(text\/[^;]*|[^;]*[/+](json|xml|yaml|x-ndjson))(;|$)/i;
-const KEPT_CHARACTERS = 200_000;
+export const KEPT_CHARACTERS = 200_000;
 const MAX_BYTES = 256 << 20;
 const MAX_PIECES = 1_000;
 
@@ -48,9 +49,10 @@ export function bytesOf({ text, data = '' }) {
  * @param {string} text its bytes, decoded
  */
 export function kindOf(type, text) {
-  if (type === UNTYPED) return text.includes('\ufffd') || text.includes('\0') ? 'bytes' : 'markdown';
+  if (type === UNTYPED) return text.includes('\ufffd') || text.includes('\0') ? 'bytes' : 'plain';
   if (DOCUMENT.test(type) || !TEXTUAL.test(type)) return 'bytes';
-  return PROSE.test(type) ? 'markdown' : 'code';
+  if (MARKDOWN.test(type)) return 'markdown';
+  return PLAIN.test(type) ? 'plain' : 'code';
 }
 
 /**
@@ -94,7 +96,7 @@ export class Answer {
     if (this.#raw?.type !== type || (type.startsWith('image/') && rasterFormat(bytes))) {
       this.#raw = { kind: 'bytes', type, chunks: [], size: 0 };
       this.#decoder = new TextDecoder();
-      this.pieces.push({ kind: 'markdown', type, text: '' });
+      this.pieces.push({ kind: 'plain', type, text: '' });
     }
     this.#raw.chunks.push(bytes);
     this.#raw.size += bytes.length;
@@ -104,7 +106,16 @@ export class Answer {
     const added = this.#decoder.decode(bytes, { stream: true }); // a part may end within a character
     const kind = kindOf(type, added);
     const text = last.text + added;
-    if (kind === 'bytes' || (kind === 'code' && text.length > KEPT_CHARACTERS)) this.pieces.splice(-1, 1, this.#raw);
-    else Object.assign(last, { kind, text: text.length > KEPT_CHARACTERS ? `…${text.slice(-KEPT_CHARACTERS / 2)}` : text });
+    const isCut = last.isCut || text.length > KEPT_CHARACTERS;
+    if (kind === 'bytes' || (kind === 'code' && isCut)) this.pieces.splice(-1, 1, this.#raw);
+    else if (isCut)
+      Object.assign(last, { kind: 'plain', text: endOf(text), isCut }); // Markdown cannot be read from its middle
+    else Object.assign(last, { kind, text });
   }
 }
+
+/**
+ * Returns the end of a text, which begins with a whole character.
+ * @param {string} text
+ */
+const endOf = (text) => text.slice(-KEPT_CHARACTERS).replace(/^[\udc00-\udfff]/, '');

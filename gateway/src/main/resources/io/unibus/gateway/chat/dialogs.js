@@ -77,8 +77,10 @@ export function newJob(room, chosen = room.queue.filter.service) {
   open(`New job in ${room.info.subject}`, content, el('button', 'primary', 'Submit job'), async () => {
     if (json.checked) JSON.parse(text.value); // its error names the mistake
     const type = json.checked ? 'application/json' : 'text/plain';
-    const { id } = await room.ask('jobs.submit', { service: service.value.trim(), text: text.value, type }).catch((error) => {
-      throw GatewayError.of(error).isUncertain ? new Error(`The job may be stored, so look at the list first: ${error.message}`) : error;
+    const { id } = await room.ask('jobs.submit', { service: service.value.trim(), text: text.value, type }).catch((thrown) => {
+      const error = GatewayError.of(thrown);
+      if (error.isUnsent) throw new Error(`The job was not sent: ${error.message}`);
+      throw error.isUncertain ? new Error(`The job may be stored, so look at the list first: ${error.message}`) : error;
     });
     room.queue.outdate();
     if (!text.isConnected) return;
@@ -88,6 +90,12 @@ export function newJob(room, chosen = room.queue.filter.service) {
   if (service.value) text.focus();
 }
 
+/** @param {string} name */
+function onlyForUsers(name) {
+  const reason = `It is only for those who are users of the bus already, since you are no admin or a user is called ${name}.`;
+  return el('p', 'banner', `${reason} A newcomer first needs an admin’s invitation, under a name that is free.`);
+}
+
 /** @param {Room} room */
 export function invite(room) {
   const name = el('input', '');
@@ -95,7 +103,8 @@ export function invite(room) {
   name.autocomplete = 'off';
   const content = [el('label', '', 'Their name in this room', name), el('p', 'hint', 'You sign this name, and everybody here sees it.')];
   open(`Invite to ${room.info.subject}`, content, el('button', 'primary', 'Create invitation'), async () => {
-    const made = await room.ask('strings.create', { name: name.value.trim() });
+    /** @type {{ string: string, expires_at: string, adds_user: boolean }} */
+    const made = await room.ask('members.invite', { name: name.value.trim() });
     const command = el('textarea', 'secret', `unibus join ${made.string}`);
     command.readOnly = true;
     command.rows = 6;
@@ -103,10 +112,15 @@ export function invite(room) {
     const until = new Date(made.expires_at).toLocaleString();
     const advice = `Pass it on in private. It works once, until ${until}. Keep the command of this page running: it lets them in.`;
     const copy = el('button', 'primary', 'Copy');
-    open(`Invitation for ${name.value}`, [command, el('p', 'hint', advice)], copy, async () => {
-      await navigator.clipboard.writeText(command.value);
-      copy.textContent = 'Copied';
-    });
+    open(
+      `Invitation for ${name.value}`,
+      [!made.adds_user && onlyForUsers(name.value.trim()), command, el('p', 'hint', advice)],
+      copy,
+      async () => {
+        await navigator.clipboard.writeText(command.value);
+        copy.textContent = 'Copied';
+      },
+    );
     command.select();
   });
 }

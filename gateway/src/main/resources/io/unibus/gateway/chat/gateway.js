@@ -14,6 +14,9 @@ const SILENCE_MS = 20_000;
 export const RETRY_MS = 2_000;
 
 export class GatewayError extends Error {
+  /** True if the request has not left the page. */
+  isUnsent = false;
+
   /**
    * @param {string} code
    * @param {string} message
@@ -25,7 +28,7 @@ export class GatewayError extends Error {
 
   /** True if the request may have had its effect. */
   get isUncertain() {
-    return ['gateway-lost', 'outcome-unknown', 'closed'].includes(this.code);
+    return !this.isUnsent && ['gateway-lost', 'outcome-unknown', 'closed'].includes(this.code);
   }
 
   /** @param {unknown} thrown */
@@ -191,7 +194,7 @@ export class Gateway {
    * @returns {Promise<any>} its result; fails with a GatewayError
    */
   ask(method, params = {}, listeners = {}) {
-    if (this.state !== 'open') return Promise.reject(lost());
+    if (this.state !== 'open') return Promise.reject(Object.assign(lost(), { isUnsent: true }));
     const id = ++this.#lastId;
     const connection = this.#connection;
     const url = `api/feed?${this.#feed}`;

@@ -116,7 +116,7 @@ function contentSection(name, room, job, { isAnswered, problem, value }) {
     if (!isAnswered || !value) return [el('p', 'hint', isAnswered ? `Not available: ${problem}` : 'Loading…')];
     if (!value.file && !value.text && !value.data) return [el('p', 'hint', 'Empty')];
     const piece = pieceOf(value);
-    return [contentView(room, name === 'content' && piece.kind === 'markdown' ? { ...piece, kind: 'code' } : piece)];
+    return [contentView(room, name === 'content' && 'text' in piece ? { ...piece, kind: 'code' } : piece)];
   });
 }
 

@@ -7,7 +7,7 @@
  *   { type: 'heading', depth: number, tokens: Token[] } | { type: 'text', tokens?: Token[] } | { type: 'checkbox', checked: boolean } |
  *   { type: 'code' | 'codespan' | 'escape', text: string, lang?: string } |
  *   { type: 'link' | 'image', href: string, text: string, tokens: Token[] } |
- *   { type: 'list', ordered: boolean, start: number, items: { tokens: Token[] }[] } |
+ *   { type: 'list', ordered: boolean, items: { raw: string, tokens: Token[] }[] } |
  *   { type: 'table', header: Cell[], rows: Cell[][] })} Token
  */
 
@@ -33,7 +33,7 @@ const tokenizer = { html: noMatch, tag: noMatch, space: checkDeadline, escape: c
 /** @type {{ lexer: (text: string) => Token[] } | undefined} */
 const parser = await import(PARSER).then(
   ({ Marked }) => new Marked({ gfm: true, breaks: true, tokenizer }),
-  (error) => console.error('Messages are shown as typed, since the Markdown parser did not load.', error),
+  (error) => console.error('Markdown is shown as typed, since its parser did not load.', error),
 );
 
 /**

@@ -7,15 +7,27 @@ import { copyButton, el, scrollable } from './dom.js';
 const SCHEMES = ['http:', 'https:', 'mailto:'];
 /** The page itself has the first two levels. */
 const HEADINGS = /** @type {const} */ (['h3', 'h4', 'h5']);
+/** It would become an empty heading, quotation or list. */
+const LONE_SIGN = /^\s*(#+|[>+*-])\s*$/;
 
-/** @param {Token[]} tokens */
-const renderAll = (tokens) => tokens.map(render);
+/**
+ * Marks within a word are no emphasis, as in 2*3*4 or __init__.py.
+ * @param {Token[]} tokens
+ */
+function renderAll(tokens) {
+  return tokens.map((token, index) => {
+    if (token.type !== 'em' && token.type !== 'strong') return render(token);
+    const isInWord = /[a-z0-9]/i.test(tokens[index - 1]?.raw.at(-1) ?? '') || /^\.?[a-z0-9]/i.test(tokens[index + 1]?.raw ?? '');
+    return isInWord ? token.raw : render(token);
+  });
+}
 
 /**
  * @param {Token} token
  * @returns {Node | string}
  */
 export function render(token) {
+  if (token.type !== 'text' && LONE_SIGN.test(token.raw)) return el('p', '', token.raw.trim());
   switch (token.type) {
     case 'paragraph':
       return el('p', '', ...renderAll(token.tokens));
@@ -34,10 +46,9 @@ export function render(token) {
       return codeBlock(token.text, token.lang);
     case 'codespan':
       return el('code', '', token.text);
-    case 'list': {
-      const items = token.items.map((item) => el('li', '', ...renderAll(item.tokens)));
-      return token.ordered ? Object.assign(el('ol', '', ...items), { start: token.start }) : el('ul', '', ...items);
-    }
+    case 'list':
+      if (token.ordered) return el('ol', '', ...token.items.map(numberedItem));
+      return el('ul', '', ...token.items.map((item) => el('li', '', ...renderAll(item.tokens))));
     case 'checkbox':
       return token.checked ? '☑ ' : '☐ ';
     case 'table':
@@ -55,6 +66,14 @@ export function render(token) {
     default:
       return el('p', 'hint', token.raw);
   }
+}
+
+/**
+ * Shows the number as it was written. The browser would count on from the first one.
+ * @param {{ raw: string, tokens: Token[] }} item
+ */
+function numberedItem({ raw, tokens }) {
+  return el('li', '', el('span', 'number', raw.match(/\d+[.)]/)?.[0], ' '), el('div', '', ...renderAll(tokens)));
 }
 
 /**

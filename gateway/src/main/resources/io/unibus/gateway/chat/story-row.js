@@ -148,5 +148,5 @@ async function valueView(room, id, event, value) {
   const about = el('p', 'hint', sizeOf(value.size), ', stored by ', authorOf(room, event), cut);
   const piece = pieceOf(whole ?? value);
   if (value.size === 0 || (!whole && piece.kind === 'bytes')) return [about];
-  return [contentView(room, piece.kind === 'markdown' ? { ...piece, kind: 'code' } : piece), about];
+  return [contentView(room, 'text' in piece ? { ...piece, kind: 'code' } : piece), about];
 }

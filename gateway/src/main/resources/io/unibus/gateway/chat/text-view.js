@@ -1,8 +1,14 @@
-// Shows a text as Markdown or as typed, also while it grows.
+// Shows a text, also while it grows.
 
 import { button, copyButton, counted, el, fill } from './dom.js';
 import { render } from './markdown.js';
 import { parse } from './markdown-parser.js';
+import { styledText } from './styled-text.js';
+
+/** @typedef {'markdown' | 'message' | 'plain'} Format a message gets styles, but only Markdown may hide a character */
+
+/** @type {import('./styled-text.js').Spelling} */
+const MESSAGE = { words: (part) => part, code: (code) => el('code', '', code) };
 
 /** A growing text rests this many times as long as it took to draw. */
 const REST_FACTOR = 5;
@@ -10,27 +16,22 @@ const REST_FACTOR = 5;
 export class TextView {
   #body = el('div', 'text');
   #toggle = button('quiet', 'As typed', () => this.#toggleSource());
+  #copy = copyButton(() => this.#text, 'Copy the text');
   #more = button('link', '', () => this.#showAll());
-  element = el(
-    'div',
-    'prose',
-    this.#body,
-    this.#more,
-    el(
-      'div',
-      'tools',
-      this.#toggle,
-      copyButton(() => this.#text, 'Copy the text'),
-    ),
-  );
+  element = el('div', 'prose', this.#body, this.#more, el('div', 'tools', this.#toggle, this.#copy));
   #text = '';
   #isSource = false;
   #isDue = false;
   #restsUntil = 0;
   #shownCharacters;
 
-  /** @param {number} shownCharacters the rest of the text waits behind a button */
-  constructor(shownCharacters) {
+  /**
+   * @param {Format} format
+   * @param {number} shownCharacters the rest of the text waits behind a button
+   */
+  constructor(format, shownCharacters) {
+    this.format = format;
+    this.#toggle.hidden = format !== 'markdown';
     this.#shownCharacters = shownCharacters;
     this.#more.hidden = true;
   }
@@ -54,19 +55,24 @@ export class TextView {
   #showAll() {
     this.#shownCharacters = Infinity;
     this.#draw();
-    this.#toggle.focus({ preventScroll: true });
+    this.#copy.focus({ preventScroll: true });
+  }
+
+  /** @param {string} text */
+  #asWritten(text) {
+    return this.format === 'message' ? styledText('', text, MESSAGE) : el('p', 'source', text);
   }
 
   /** Keeps the blocks that have not changed, so that selection and focus stay there. */
   #draw() {
     const start = performance.now();
     const text = this.#text.slice(0, this.#shownCharacters);
-    const blocks = (!this.#isSource && parse(text)) || [text];
+    const blocks = (this.format === 'markdown' && !this.#isSource && parse(text)) || [text];
     const slots = [...this.#body.children];
     for (const unused of slots.slice(blocks.length)) unused.remove();
     blocks.forEach((block, index) => {
       const slot = slots[index] ?? this.#body.appendChild(Object.assign(el('div', ''), { dir: 'auto' }));
-      fill(slot, block, () => [typeof block === 'string' ? el('p', 'source', block) : render(block)]);
+      fill(slot, block, () => [typeof block === 'string' ? this.#asWritten(block) : render(block)]);
     });
     this.#toggle.ariaPressed = String(this.#isSource);
     this.#more.hidden = text.length === this.#text.length;

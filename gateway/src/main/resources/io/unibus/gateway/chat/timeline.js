@@ -34,7 +34,8 @@ function messageRow(room, message, me) {
     const isMine = message.mine || sender === me;
     const state = isMine && el('span', 'state', OUTGOING[message.cursor ? 'stored' : 'sent']);
     const head = el('div', 'head', author, isMine && el('span', 'tag', 'you'), time(Date.parse(message.sent_at)));
-    return el('article', 'message', avatar(sender ? name : '?', sender ?? ''), head, contentView(room, pieceOf(message)), state);
+    const content = contentView(room, pieceOf(message), 'message');
+    return el('article', 'message', avatar(sender ? name : '?', sender ?? ''), head, content, state);
   });
 }
 
@@ -49,7 +50,7 @@ function outgoingRow(room, sent, me) {
   fill(row, sent.state, () => [
     avatar(room.nameOf(me), me),
     el('div', 'head', el('bdi', 'name', room.nameOf(me)), el('span', 'tag', 'you')),
-    textView(sent.text),
+    textView('message', sent.text),
     el('span', 'state', OUTGOING[sent.state]),
     sent.problem && el('p', 'problem', sent.problem),
   ]);

@@ -73,7 +73,7 @@ export class TurnView {
 
   /** @type {(index: number, text: string) => HTMLElement[]} */
   #text(index, text) {
-    const view = this.#texts[index] ?? new TextView(Infinity);
+    const view = this.#texts[index] ?? new TextView('markdown', Infinity);
     this.#texts[index] = view;
     view.show(text);
     return text ? [view.element] : [];
@@ -135,7 +135,7 @@ export class TurnView {
     });
     const stored = [...texts, ...tools].sort((a, b) => a.rank - b.rank).flatMap(({ parts }) => parts);
     const { value } = result;
-    const plain = value && !record ? [this.#slot('result', true, () => [contentView(this.#room, pieceOf(value))])] : [];
+    const plain = value && !record ? [this.#slot('result', true, () => [contentView(this.#room, pieceOf(value), 'markdown')])] : [];
     return [...new Set([...stored, ...this.#text(said.length, liveText), ...questions.map(({ element }) => element), ...plain])];
   }
 

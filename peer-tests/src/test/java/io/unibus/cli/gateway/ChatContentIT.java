@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Alice looks at Markdown, files and a queue in Chromium. The script has most of the assertions. */
 class ChatContentIT {
     private static final MessageType PNG = new MessageType("image/png");
+    private static final MessageType MARKDOWN = new MessageType("text/markdown");
 
     private final CountDownLatch answerMayEnd = new CountDownLatch(1);
     private final CountDownLatch jobMayEnd = new CountDownLatch(1);
@@ -53,6 +54,11 @@ class ChatContentIT {
             scene.bob
                     .publish(new MessageType("text/html"), "<script>alert(1)</script>".getBytes(UTF_8))
                     .join();
+            scene.bob.subscribe(message -> {
+                if (!message.isMine() && message.type().equals(MessageType.TEXT)) {
+                    var unused = scene.bob.publish(MARKDOWN, message.text().getBytes(UTF_8));
+                }
+            });
             scene.bob.serve("draw", this::draw);
             fill(queue.jobs());
 
@@ -74,14 +80,14 @@ class ChatContentIT {
         return png.toByteArray();
     }
 
-    /** Sends untyped text, as a served command does, and pauses within a character of a code block. */
+    /** Sends Markdown, and pauses within a character of a code block. */
     private void draw(IncomingCall call) throws IOException, InterruptedException {
         String text = "**Here**\n```\ngröße\n```";
         byte[] bytes = text.getBytes(UTF_8);
         int cut = text.indexOf('ö') + 1;
-        call.send(MessageType.BYTES, Arrays.copyOf(bytes, cut));
+        call.send(MARKDOWN, Arrays.copyOf(bytes, cut));
         await(answerMayEnd);
-        call.send(MessageType.BYTES, Arrays.copyOfRange(bytes, cut, bytes.length));
+        call.send(MARKDOWN, Arrays.copyOfRange(bytes, cut, bytes.length));
         byte[] png = picture();
         call.send(PNG, Arrays.copyOf(png, png.length / 2));
         call.send(PNG, Arrays.copyOfRange(png, png.length / 2, png.length));
@@ -103,7 +109,7 @@ class ChatContentIT {
 
     private void scan(IncomingJob job) throws Exception {
         if (job.text().equals("plain")) {
-            job.reply("**read**");
+            job.reply(MARKDOWN, "**read**".getBytes(UTF_8));
             return;
         }
         String fetched = job.step("fetch", job::text);

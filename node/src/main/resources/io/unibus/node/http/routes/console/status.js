@@ -13,9 +13,13 @@
  */
 /**
  * @typedef {{count: number, whole: number, without_quorum: number, messages: number, bytes: number, max_bytes: number,
- *   not_whole: (Group & {room: string})[]}} Histories
+ *   shared?: {bytes: number}, not_whole: (Group & {room: string})[]}} Histories
  */
 /** @typedef {Group & {count: number, reserved_bytes: number, max_bytes: number}} Files */
+/**
+ * @typedef {{disk_share_bytes: number, history_reserved_bytes: number, history_max_bytes: number, shared_history_max_bytes: number,
+ *   file_max_bytes: number}} Budgets
+ */
 /**
  * @typedef {object} Status
  * @property {boolean} ready
@@ -26,6 +30,7 @@
  * @property {{state: string, version: string, restarts: number}} nats
  * @property {Histories} [histories]
  * @property {Files} [files]
+ * @property {Budgets} [budgets]
  * @property {Cluster} [cluster]
  * @property {string} bus_auth
  * @property {{mode: string, certificate_expires_at: string}} [tls]

@@ -1,16 +1,23 @@
 // Buckets, histories and files, with their replicas on each node.
-/** @import { Cluster, Files, Group, Histories, Status } from './status.js' */
+/** @import { Budgets, Cluster, Files, Group, Histories, Status } from './status.js' */
 import { definitions, heading, html, meter, quiet, sign, state } from './dom.js';
 import { counted, number, shortened, size } from './format.js';
 
 /** Keeps the card short: the list of rooms has the replicas of every history. */
 const MAX_HISTORIES = 2;
+/** What a node reserves for a queue of the default size. */
+const DEFAULT_QUEUE_BYTES = 368 << 20;
 
 /** @param {Status} status */
-export function storageCard({ cluster, histories, files, store }) {
-  const usages = [histories && usage(histories), files && fileUsage(files)];
+export function storageCard({ cluster, histories, files, budgets, store }) {
+  const usage = html(
+    'div',
+    { class: 'usage quiet' },
+    histories && contents(histories),
+    ...(budgets ? budgetLines(budgets, histories, files) : []),
+  );
   if (cluster) {
-    return [heading('Replicas', 'of buckets and histories'), replicaTable(cluster, histories, files), ...usages];
+    return [heading('Replicas', 'of buckets and histories'), replicaTable(cluster, histories, files), usage];
   }
   return [
     heading('Storage', 'one copy, on this host'),
@@ -20,7 +27,7 @@ export function storageCard({ cluster, histories, files, store }) {
       ['Users', store.records ? number(store.records.users) : quiet('not known')],
       ['Histories', histories ? number(histories.count) : quiet('not known')],
     ]),
-    ...usages,
+    usage,
   ];
 }
 
@@ -93,12 +100,29 @@ function historiesState(histories) {
 }
 
 /** @param {Histories} histories */
-function usage({ count, messages, bytes, max_bytes: limit }) {
-  const text = `Histories hold ${counted(messages, 'frame')}: ${size(bytes)} of ${size(limit)}`;
-  return count > 0 && html('p', { class: 'usage quiet' }, text, meter(bytes, limit));
+function contents({ count, messages, bytes }) {
+  return count > 0 && html('p', {}, `Histories hold ${counted(messages, 'frame')} in ${size(bytes)}.`);
 }
 
-/** @param {Files} files */
-function fileUsage({ count, reserved_bytes: bytes, max_bytes: limit }) {
-  return html('p', { class: 'usage quiet' }, `${counted(count, 'stored file')}: ${size(bytes)} of ${size(limit)}`, meter(bytes, limit));
+/** @type {(budgets: Budgets, histories?: Histories, files?: Files) => (Element | false)[]} */
+function budgetLines(budgets, histories, files) {
+  const { history_reserved_bytes: reserved, history_max_bytes: limit } = budgets;
+  const left = Math.max(0, limit - reserved);
+  const warning = `Only ${size(left)} are left, and a queue of the default size needs ${size(DEFAULT_QUEUE_BYTES)}.`;
+  const advice = 'Delete or shrink a queue, or raise --history-max-bytes if the disk has the space.';
+  return [
+    html('p', {}, `Budgets, within a disk share of ${size(budgets.disk_share_bytes)}:`),
+    budgetLine('Reserved for queues and own streams', reserved, limit),
+    left < DEFAULT_QUEUE_BYTES && html('p', { 'data-key': 'full' }, state('warning', warning), ' ', advice),
+    budgetLine('Shared histories', histories && (histories.shared?.bytes ?? 0), budgets.shared_history_max_bytes),
+    budgetLine(files ? counted(files.count, 'stored file') : 'Files', histories && (files?.reserved_bytes ?? 0), budgets.file_max_bytes),
+  ];
+}
+
+/** @type {(name: string, used: number | undefined, limit: number) => Element} */
+function budgetLine(name, used, limit) {
+  if (used === undefined) {
+    return html('p', {}, `${name}: up to ${size(limit)}`);
+  }
+  return html('p', {}, `${name}: ${size(used)} of ${size(limit)}`, meter(used, limit));
 }
