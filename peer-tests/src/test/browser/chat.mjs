@@ -90,11 +90,17 @@ async function keysOfAnInputMethodSendNothing(page) {
 }
 
 async function ownerInvitesAndRemoves(page) {
+  await step('make Alice an admin with the handle taken');
   await press(page, 'Invite');
   await page.keyboard.type('Carol');
   await page.keyboard.press('Enter');
   assert.match(await page.getByLabel('The command to join').inputValue(), /^unibus join \S{40,}$/);
   assert.equal(await page.locator('dialog .banner').count(), 0, 'a newcomer can use it');
+  await page.keyboard.press('Escape');
+  await press(page, 'Invite');
+  await page.keyboard.type('taken');
+  await page.keyboard.press('Enter');
+  await see(page, 'dialog .banner', /only for those who are users of the bus already.*a user is called taken/);
   await page.keyboard.press('Escape');
   const fingerprint = await page.locator('#fingerprint').textContent();
   await press(page, `Remove ${name}`);

@@ -7,6 +7,7 @@ import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.BrowserScript;
 import io.unibus.client.Identity;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.Endpoint;
 import io.unibus.testsupport.HangLimit;
 import java.nio.file.Path;
@@ -49,6 +50,7 @@ class ChatPageIT {
             script.on("say markup", () -> scene.bob.publish(MARKUP).join())
                     .on("add Eve", () -> scene.alice.invite(eve, NAME))
                     .on("finish the answer", () -> rest.complete(" and the rest"))
+                    .on("make Alice an admin with the handle taken", this::makeAliceAnAdmin)
                     .on("make Bob an owner in the store", this::makeEverybodyAnOwner)
                     .on("end the command", () -> {
                         chat.toHandle().destroy();
@@ -56,6 +58,13 @@ class ChatPageIT {
                     })
                     .run(link, MARKUP, NAME);
         }
+    }
+
+    private void makeAliceAnAdmin() {
+        Endpoint alice = Identity.load(directory.resolve("alice.seed")).endpoint();
+        CommandRun added =
+                CommandRun.of("user add " + alice + " --handle taken --admin --data-dir " + directory.resolve("data"));
+        assertThat(added.exitCode()).as(added.err()).isZero();
     }
 
     private void makeEverybodyAnOwner() throws SQLException {
