@@ -51,7 +51,10 @@ export interface Conversation {
   readonly group: string;
   /** Reads the turns, oldest first within each service. */
   turns(options?: Abortable): Promise<TurnInfo[]>;
-  /** Deletes the turns, and gives false if there were none. An open turn is cancelled, or else fails as `conversation-deleted`. */
+  /**
+   * Deletes the turns and hides their jobs. Gives false if there were none. An open turn is cancelled, or else fails as
+   * `conversation-deleted`.
+   */
   delete(options?: Abortable): Promise<boolean>;
 }
 

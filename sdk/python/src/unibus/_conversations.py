@@ -77,7 +77,10 @@ class Conversation:
         return [turn_info(each) for each in found]
 
     async def delete(self) -> bool:
-        """Deletes all turns, and returns false if there are none. An open turn is cancelled, or fails as ``conversation-deleted``."""
+        """Deletes all turns and hides their jobs. Returns false if there are none.
+
+        An open turn is cancelled, or fails as ``conversation-deleted``.
+        """
         return bool((await self._request("conversations.delete", self._address))["changed"])
 
 

@@ -8,12 +8,18 @@ import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.unibus.client.internal.inspect.JobStories;
+import io.unibus.client.internal.inspect.JobStory;
+import io.unibus.client.internal.inspect.QueueAdmin;
+import io.unibus.client.internal.inspect.StoryFeed;
 import io.unibus.client.internal.relay.TurnStore;
 import io.unibus.client.job.ConversationTurn;
 import io.unibus.client.job.ConversationTurn.CallState;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OutputPart;
@@ -27,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
@@ -36,10 +43,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** Tests stored conversations in simulated time. Bob runs an agent whose only new message is its input, and whose result is its history. */
 final class ConversationPromisesTest {
     private static final Duration KEEP = Duration.ofMinutes(30);
+
+    private static final String MARKS = "unibus/turn/deleted/";
 
     private final QueueScene scene = new QueueScene(2 << 20);
     private final SimulatedWorld world = scene.world;
@@ -78,6 +88,9 @@ final class ConversationPromisesTest {
             throw JobFailureException.permanent("broken", "the model is gone");
         } else if (job.text().equals("outage")) {
             throw JobFailureException.permanent("model-unavailable", "the model is gone");
+        } else if (job.text().equals("delegate")) {
+            say(job, 1, "I ask.");
+            job.join(List.of(job.spawn("child", JobRequest.to("helper").text("secret"))));
         } else if (job.text().equals("think")) {
             job.waitForSignal("go");
         } else if (job.text().equals("pay and fail")) {
@@ -152,7 +165,8 @@ final class ConversationPromisesTest {
         assertThat(later.delete("anna")).isTrue();
         assertThat(later.delete("anna")).isFalse();
         assertThat(groups()).containsExactly("annabel");
-        assertThat(values.list("")).hasSize(1);
+        assertThat(values.list(MARKS)).hasSize(2);
+        assertThat(values.list("")).hasSize(3);
     }
 
     @Test
@@ -240,6 +254,107 @@ final class ConversationPromisesTest {
         assertThat(groups()).isEmpty();
         assertThat(historyFor("anna", "1")).isEqualTo("[]");
         assertThat(conversations.turns("anna")).hasSize(1);
+    }
+
+    @Test
+    void deletedConversationIsNotShownThroughItsJobs() {
+        scene.jobs(world.bob).work("helper", job -> job.reply("helped"));
+        JobHandle done = send("anna", "delegate");
+        done.await(LONG);
+        String child = done.details().children().get(0).id();
+        JobHandle failed = send("anna", "fail");
+        assertFails("broken", failed);
+        JobHandle otherGroup = send("bert", "1");
+        JobHandle otherService = scene.submit(JobRequest.to("helper").group("anna"));
+        world.time.pass(MOMENT);
+
+        assertThat(scene.jobs(world.carol).conversations().delete("anna")).isTrue();
+        JobHandle next = send("anna", "2");
+        next.await(LONG);
+
+        JobQueue later = scene.jobs(scene.started(world.invite(scene.room, "dave")));
+        String[] shown = {otherGroup.id(), otherService.id(), next.id()};
+        assertThat(archivedBy(later)).containsExactlyInAnyOrder(shown);
+        assertThat(later.list(Set.of(JobPhase.values()), 9))
+                .extracting(job -> job.info().id())
+                .containsExactlyInAnyOrder(shown);
+        assertThat(List.of(done.id(), child, failed.id()))
+                .allMatch(id -> later.find(id).isEmpty());
+        assertFails("conversation-deleted", done);
+        assertContentsAreHidden(done);
+        assertThat(failed.details().errors()).allMatch(error -> error.text().isEmpty());
+        assertThat(failed.retry()).isTrue();
+        assertFails("conversation-deleted", failed);
+        assertThat(conversations.turns("anna"))
+                .extracting(ConversationTurn::input)
+                .containsExactly("2");
+    }
+
+    private static List<String> archivedBy(JobQueue queue) {
+        List<String> ids = new ArrayList<>();
+        StoryFeed feed =
+                QueueAdmin.of(queue).stories().feed(Set.of(JobPhase.values()), Optional.empty(), Optional.empty());
+        StoryFeed.Listener listener = new StoryFeed.Listener() {
+            @Override
+            public void ended(JobStory story, String cursor) {
+                ids.add(story.job().info().id());
+            }
+
+            @Override
+            public void skipped(StoryFeed.Gap gap, String cursor) {
+                throw new AssertionError(gap);
+            }
+        };
+        assertThat(Stream.generate(() -> feed.read(listener)).limit(100)).contains(StoryFeed.Progress.AT_END);
+        return ids;
+    }
+
+    private void assertContentsAreHidden(JobHandle job) {
+        JobStories stories = QueueAdmin.of(scene.jobs(world.alice)).stories();
+        assertThat(job.request()).isEmpty();
+        List<Executable> reads = List.of(job::output, () -> job.stepValue("model 1"), () -> stories.of(job, 100));
+        assertThat(reads)
+                .map(read -> assertThrows(CallException.class, read).code())
+                .containsOnly("conversation-deleted");
+    }
+
+    @Test
+    void openTurnOfADeletedConversationCanOnlyBeCancelled() {
+        JobHandle job = parked("anna");
+        assertThat(scene.jobs(world.carol).conversations().delete("anna")).isTrue();
+        world.time.pass(MOMENT);
+
+        assertContentsAreHidden(job);
+        assertThat(scene.jobs(world.alice).find(job.id()).orElseThrow().cancel())
+                .isTrue();
+        assertThat(scene.jobs(world.alice).find(job.id())).isEmpty();
+    }
+
+    @Test
+    void deletionFindsJobsWhoseTurnsAreGoneAndItsMarksExpire() {
+        scene.jobs(world.bob).work("helper", job -> job.reply("helped"));
+        terms = new TurnStore.TurnTerms("plain", Duration.ZERO, 200_000, false, false);
+        JobHandle job = send("anna", "delegate");
+        world.time.pass(Duration.ofMinutes(3));
+        assertThat(values.list("")).isEmpty();
+
+        assertThat(conversations.delete("anna")).isFalse();
+
+        assertThat(scene.jobs(world.alice).find(job.id())).isEmpty();
+        world.time.pass(QueueScene.MAX_AGE.plusMinutes(2));
+        assertThat(values.list(MARKS)).hasSize(2);
+        world.time.pass(QueueScene.MAX_AGE);
+        assertThat(values.list("")).isEmpty();
+    }
+
+    @Test
+    void markHidesNoJobWithoutAGroup() {
+        JobHandle job = scene.submit(JOB.text("1"));
+        job.await(LONG);
+
+        values.put(MARKS + job.id(), "");
+
+        assertThat(scene.jobs(world.alice).find(job.id())).isPresent();
     }
 
     @Test

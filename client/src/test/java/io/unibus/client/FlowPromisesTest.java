@@ -418,7 +418,7 @@ final class FlowPromisesTest {
         JobHandle job = scene.submit(JOB);
         world.time.pass(MOMENT);
         worker.close();
-        world.alice.in(scene.room).allow(world.bob.endpoint(), MemberRights.parse("call"));
+        world.alice.in(scene.room).allow(world.bob.endpoint(), MemberRights.parse("read,call"));
         world.time.pass(MOMENT);
         String child = job.details().children().get(0).id();
 

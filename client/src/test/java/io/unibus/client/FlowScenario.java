@@ -66,7 +66,7 @@ final class FlowScenario implements SeededScenario {
             world.start(List.of(world.alice));
             world.alice.in(room).upgrade();
             if (time.chance(0.4)) {
-                world.alice.in(room).allow(world.carol.endpoint(), MemberRights.parse("send,serve"));
+                world.alice.in(room).allow(world.carol.endpoint(), MemberRights.parse("read,send,serve"));
             }
             load.work(world.alice);
             List.of(world.bob, world.carol).forEach(faults::start);

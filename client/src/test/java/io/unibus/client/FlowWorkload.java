@@ -229,7 +229,8 @@ final class FlowWorkload {
 
     /** Has Alice change the rights of Carol. */
     void limitCarol(SimulatedRoom room) {
-        MemberRights rights = MemberRights.parse(time.oneOf(List.of("call", "serve", "send,serve", "call,send,serve")));
+        MemberRights rights = MemberRights.parse(
+                time.oneOf(List.of("read,call", "read,serve", "read,send,serve", "call,send,serve")));
         programs.use(world.alice, queue -> world.alice.in(room).allow(world.carol.endpoint(), rights));
     }
 }

@@ -150,7 +150,7 @@ final class EvilRightsIT {
     @Threat("take or answer a job without `serve`")
     void guestsResultDoesNotCount() {
         BusRoom room = alice.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(KEPT));
-        JobQueue evil = admitChanged(room, "call").jobs();
+        JobQueue evil = admitChanged(room, "read,call").jobs();
         JobHandle job = room.jobs().submit(JobRequest.to("build"));
         evil.work(ServiceOffer.named("build"), taken -> taken.reply("guest"));
         assertThat(evil.find(job.id()).orElseThrow().await(HangLimit.DURATION).text())
@@ -166,7 +166,7 @@ final class EvilRightsIT {
     @Threat("submit a job or a schedule without `call`")
     void guestsJobsDoNotCount() {
         BusRoom room = alice.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(KEPT));
-        JobQueue evil = admitChanged(room, "call:test").jobs();
+        JobQueue evil = admitChanged(room, "read,call:test").jobs();
         evil.submit(JobRequest.to("deploy"));
         evil.schedule("nightly", "0 0 * * *", ZoneOffset.UTC, JobRequest.to("deploy"));
         String permitted = evil.submit(JobRequest.to("test")).id();
@@ -178,7 +178,7 @@ final class EvilRightsIT {
     @Test
     void honestSubmitterStoresLargeJobsAndFailsAtOnceAtOthers() {
         BusRoom room = alice.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(KEPT));
-        JobQueue jobs = admit(room, "call:test").jobs();
+        JobQueue jobs = admit(room, "read,call:test").jobs();
         assertThatThrownBy(() -> jobs.submit(JobRequest.to("deploy"))).hasMessageContaining("right call:deploy");
         assertThatThrownBy(() -> jobs.work(ServiceOffer.named("test"), job -> {}))
                 .hasMessageContaining("right serve:test");
@@ -198,7 +198,7 @@ final class EvilRightsIT {
     @Test
     void formerWorkerCannotDeleteAResult() {
         BusRoom room = alice.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(KEPT));
-        BusRoom theirs = admit(room, "serve");
+        BusRoom theirs = admit(room, "read,serve");
         ServiceHandle worker = theirs.jobs().work("large", job -> job.reply("x".repeat(1_000_000)));
         JobResult result = room.jobs().submit(JobRequest.to("large")).await(HangLimit.DURATION);
         worker.close();

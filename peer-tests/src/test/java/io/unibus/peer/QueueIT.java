@@ -102,14 +102,14 @@ final class QueueIT {
     void membersWithFewRightsEmitAndFollowOutput() {
         BusRoom room = queueOf(1);
         CountDownLatch seen = new CountDownLatch(1);
-        invite(room, "bob", "serve:talk").work("talk", job -> {
+        invite(room, "bob", "read,serve:talk").work("talk", job -> {
             job.emit("first");
             if (seen.await(HangLimit.SECONDS, TimeUnit.SECONDS)) {
                 job.emit("second");
             }
         });
         JobQueue reader = invite(room, "dave", "read");
-        JobHandle job = invite(room, "carol", "call:talk").submit("talk", "");
+        JobHandle job = invite(room, "carol", "read,call:talk").submit("talk", "");
         try (LiveOutput own = job.output();
                 LiveOutput other = reader.find(job.id()).orElseThrow().output()) {
             assertThat(List.of(own, other))

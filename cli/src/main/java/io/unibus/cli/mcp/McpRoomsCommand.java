@@ -46,8 +46,8 @@ final class McpRoomsCommand extends BaseCommand {
             paramLabel = "ROOM",
             description =
                     "Offer only this room, specified by subject or id, and collect its messages from the start. Can be"
-                            + " repeated. By default, the model can use all your rooms, whoever invited you, and messages are"
-                            + " collected from the first use of a room.")
+                            + " repeated. By default, the model can use the rooms that you have created or joined, and"
+                            + " messages are collected from the first use of a room.")
     private List<String> rooms = List.of();
 
     @Option(

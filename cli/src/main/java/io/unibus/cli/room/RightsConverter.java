@@ -7,7 +7,8 @@ import picocli.CommandLine;
 /** Reads a list of rights from the command line. */
 public final class RightsConverter implements CommandLine.ITypeConverter<MemberRights> {
     /** The form of a list of rights, for the help. */
-    public static final String FORM = "read, all, or a list of send, call, call:NAME, serve and serve:NAME";
+    public static final String FORM =
+            "all, or a list of read, send, call, call:NAME, serve and serve:NAME, which in a queue must name read";
 
     @Override
     public MemberRights convert(String text) {

@@ -156,13 +156,13 @@ abstract class RoomSubcommand extends PeerCommand {
                         .flatMap(ChainMember::name)
                         .map(MemberName::value)
                         .orElse(""),
-                chain.rightsOf(member.endpoint())));
+                chain.rightsOf(member.endpoint()).fullText()));
         json.print(
                 out(),
                 members,
                 (member, fields) -> {
                     member.writeFields(fields);
-                    fields.field("may", chain.rightsOf(member.endpoint()).toString());
+                    fields.field("may", chain.rightsOf(member.endpoint()).textIn(chain.policy()));
                 },
                 () -> width.print(table, out()));
     }

@@ -65,7 +65,10 @@ final class RoomVerifyCommand extends OneRoomCommand {
         out().println("link         " + chain.head().number() + ", "
                 + chain.head().hash());
         out().println("fingerprint  " + chain.fingerprint());
-        chain.state().rights().ifPresent(table -> out().println("members may  " + table.byDefault()));
+        chain.state()
+                .rights()
+                .ifPresent(table ->
+                        out().println("members may  " + table.byDefault().fullText()));
         if (chain.state().rekeyRequired()) {
             out().println("This room waits for a rekey: a member who has left still has its key.");
         }
@@ -88,7 +91,7 @@ final class RoomVerifyCommand extends OneRoomCommand {
                             member.endpoint(),
                             role(member.role(), chain.revoked().contains(member.endpoint())),
                             member.name().map(MemberName::value).orElse(""),
-                            chain.state().rightsOf(member.endpoint()))
+                            chain.state().rightsOf(member.endpoint()).fullText())
                     .limit(columns)
                     .toArray());
         }
@@ -105,7 +108,8 @@ final class RoomVerifyCommand extends OneRoomCommand {
         json.field("trusted_on_first_use", chain.isTrustedOnFirstUse());
         chain.state()
                 .rights()
-                .ifPresent(table -> json.field("members_may", table.byDefault().toString()));
+                .ifPresent(table -> json.field(
+                        "members_may", table.byDefault().textIn(chain.state().policy())));
         json.array(
                 "members",
                 List.copyOf(chain.state().members().values()),
@@ -118,8 +122,8 @@ final class RoomVerifyCommand extends OneRoomCommand {
         member.name().ifPresent(name -> json.field("name", name.value()));
         chain.state()
                 .rights()
-                .ifPresent(
-                        table -> json.field("may", table.of(member.endpoint()).toString()));
+                .ifPresent(table -> json.field(
+                        "may", table.of(member.endpoint()).textIn(chain.state().policy())));
         if (chain.revoked().contains(member.endpoint())) {
             json.field("revoked", true);
         }

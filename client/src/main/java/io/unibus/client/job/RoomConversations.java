@@ -39,7 +39,8 @@ public interface RoomConversations {
 
     /**
      * Deletes a conversation, and returns false if there is none. It cancels a turn that is open. If this member may not, that turn
-     * fails as {@code conversation-deleted} when it goes on. Needs the right {@code send}.
+     * fails as {@code conversation-deleted} when it goes on. From then on, no client shows the contents of its jobs and their
+     * children, and none finds those that have ended. Needs the right {@code send}.
      */
     boolean delete(String group, String service);
 

@@ -38,7 +38,7 @@ final class RoomAccess implements AutoCloseable {
 
     private Optional<CompletableFuture<UnibusClient>> client = Optional.empty();
 
-    /** @param allowed the subjects or ids of the only rooms to use; empty for all */
+    /** @param allowed the subjects or ids of the only rooms to use; empty for those that the user has accepted */
     RoomAccess(Function<ClientListener, UnibusClient> connector, List<String> allowed, Consumer<String> log) {
         this.connector = connector;
         this.allowed = List.copyOf(allowed);
@@ -99,8 +99,11 @@ final class RoomAccess implements AutoCloseable {
 
     /** Returns the rooms that the tools may use. */
     List<RoomRef> list() throws InterruptedException {
+        if (allowed.isEmpty()) {
+            return client().listAcceptedRooms();
+        }
         return client().listMyRooms().stream()
-                .filter(room -> allowed.isEmpty() || allowed.stream().anyMatch(name -> isNamed(room, name)))
+                .filter(room -> allowed.stream().anyMatch(name -> isNamed(room, name)))
                 .toList();
     }
 
@@ -133,7 +136,18 @@ final class RoomAccess implements AutoCloseable {
 
     private CompletableFuture<OpenRoom> opening(UnibusClient bus, String name) {
         byName.values().removeIf(attempt -> attempt.isCompletedExceptionally() || hasEnded(attempt));
-        return byName.computeIfAbsent(name, key -> CompletableFuture.supplyAsync(() -> open(bus.room(key)), threads));
+        return byName.computeIfAbsent(name, key -> CompletableFuture.supplyAsync(() -> open(join(bus, key)), threads));
+    }
+
+    private BusRoom join(UnibusClient bus, String name) {
+        if (!allowed.isEmpty()) {
+            return bus.room(name);
+        }
+        return bus.acceptedRoom(name)
+                .orElseThrow(() -> new ToolException(
+                        "room-not-allowed",
+                        "The user has neither created nor joined this room, and anybody can add a user to a room. Only the user can"
+                                + " allow it, with --room."));
     }
 
     private boolean hasEnded(CompletableFuture<OpenRoom> attempt) {

@@ -109,9 +109,10 @@ final class QueueUpkeepIT {
     void moveCreatesTheQueueWithItsMembersExceptRevokedOnes() {
         BusRoom old = scene.queue("old", 1 << 20);
         old.allowByDefault(MemberRights.READ);
-        old.allow(endpointOf("bob"), MemberRights.parse("serve:mail"));
+        old.allow(endpointOf("bob"), MemberRights.parse("read,serve:mail"));
         old.values().put("counter", "7");
         String members = run("alice", "room members old", 0);
+        assertThat(members).contains("read,serve:mail", "read,call,send,serve");
         Endpoint revoked = Identity.create(directory.resolve("carol.seed")).endpoint();
         old.invite(revoked, MemberRole.OWNER, Optional.empty());
         onHost("user", "add", revoked.nkey(), "--handle", "carol");

@@ -74,6 +74,12 @@ final class McpRoomsIT {
     }
 
     private static UnibusClient connect(ClientListener listener) {
+        UnibusClient model = connectWithoutInviters(listener);
+        model.acceptInvitationsFrom(ALICE.endpoint());
+        return model;
+    }
+
+    private static UnibusClient connectWithoutInviters(ClientListener listener) {
         return UnibusClient.builder(node.http())
                 .identity(MODEL)
                 .stateless()
@@ -343,6 +349,30 @@ final class McpRoomsIT {
         try (RoomsHost limited = new RoomsHost(McpRoomsIT::connect, "another")) {
             assertThat(limited.fail("put_value", note + ",'text':''").text("error"))
                     .contains("room-not-allowed");
+        }
+    }
+
+    @Test
+    void roomOfAStrangerIsOfferedOnlyIfTheUserNamesIt() throws IOException {
+        BusRoom planted = room("planted", STORED);
+        room("planted.plain", new RoomPolicy(false));
+        try (UnibusClient user = connectWithoutInviters(new ClientListener() {})) {
+            user.createRoom(Optional.of(new Subject("own.notes")), STORED);
+        }
+
+        try (RoomsHost wary = new RoomsHost(McpRoomsIT::connectWithoutInviters)) {
+            for (String name : List.of("planted", planted.id().value(), "planted.plain")) {
+                assertThat(wary.fail("read", "'room':'" + name + "'").text("error"))
+                        .contains("room-not-allowed");
+                assertThat(wary.fail("send", "'room':'" + name + "','text':'hi'")
+                                .text("error"))
+                        .contains("room-not-allowed");
+            }
+            assertThat(wary.use("rooms", "")).asString().contains("own.notes").doesNotContain("planted");
+            wary.use("send", "'room':'own.notes','text':'hi'");
+        }
+        try (RoomsHost named = new RoomsHost(McpRoomsIT::connectWithoutInviters, "planted")) {
+            assertThat(texts(named.use("read", "'room':'planted'"))).isEmpty();
         }
     }
 

@@ -115,7 +115,46 @@ final class RightsIT {
                 MessageHistory log = owner.room(queue).history(From.beginning())) {
             assertThat(log.iterator()).as("a batch that names the new link").hasNext();
         }
+        refuseGrantsWithoutRead(queue, node);
+        admitByARecordWithoutRead(queue, node);
         asAlice("room delete --yes " + queue, node);
+    }
+
+    private void refuseGrantsWithoutRead(RoomId queue, TestNode node) {
+        asAlice("room invite " + queue + " --may read,call:a " + bob.endpoint(), node);
+        for (String grant : List.of(
+                "room create other --queue --members-may call:b",
+                "room allow " + queue + " --members-may call:b",
+                "room allow " + queue + " " + bob.endpoint() + " call:b",
+                "room invite " + queue + " --may call:b "
+                        + Identity.generate(new SecureRandom()).endpoint(),
+                "invite " + queue + " --name caller --may call:b --no-wait")) {
+            assertThat(run(grant + " --profile DIR/alice").err()).as(grant).contains("grant read,call:b", "web server");
+        }
+        assertThat(asAlice("room members " + queue, node))
+                .contains("read,call:a")
+                .doesNotContain("call:b");
+        assertThat(asAlice("room members --json " + queue, node)).contains("\"may\":\"read,call:a\"");
+        assertThat(asAlice("invite list", node)).doesNotContain("caller");
+    }
+
+    /** The inviter's record of an invitation never has the word read, so it is the same as one that release 0.7.0 has issued. */
+    private void admitByARecordWithoutRead(RoomId queue, TestNode node) {
+        String string = asAlice("invite " + queue + " --name caller --may read,call:b --no-wait", node)
+                .strip();
+        try (UnibusClient admitting = connect(node, alice(), Optional.of(directory.resolve("alice.state")))) {
+            done("join --profile DIR/caller " + string);
+            assertThat(admitting
+                            .room(queue)
+                            .verify()
+                            .orElseThrow()
+                            .state()
+                            .rights()
+                            .orElseThrow()
+                            .entries()
+                            .values())
+                    .contains(MemberRights.parse("call:b"));
+        }
     }
 
     private void admitGuest(TestNode node) {

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The rights of all members of a room, as a link of version 2 holds them.
@@ -22,7 +23,10 @@ public record RightsTable(MemberRights byDefault, Map<Endpoint, MemberRights> en
     private static final int KEY_BYTES = 32;
 
     public RightsTable {
-        entries = Map.copyOf(entries);
+        byDefault = byDefault.held();
+        entries = entries.entrySet().stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        Map.Entry::getKey, entry -> entry.getValue().held()));
     }
 
     /** Returns the rights of an endpoint that is known to be a member. */
@@ -91,7 +95,8 @@ public record RightsTable(MemberRights byDefault, Map<Endpoint, MemberRights> en
         MemberRights byDefault = MemberRights.parse(fields.ascii("default", MAX_BYTES));
         Map<Endpoint, MemberRights> entries = new HashMap<>();
         while (fields.position() < bytes.length) {
-            MemberRights rights = MemberRights.parse(fields.ascii("set", MAX_BYTES));
+            MemberRights rights =
+                    MemberRights.parse(fields.ascii("set", MAX_BYTES)).held();
             byte[] keys = fields.field("keys", KEY_BYTES, MAX_BYTES);
             for (int at = 0; at + KEY_BYTES <= keys.length; at += KEY_BYTES) {
                 entries.put(Endpoint.ofPublicKey(Arrays.copyOfRange(keys, at, at + KEY_BYTES)), rights);

@@ -52,6 +52,20 @@ final class RightsTest {
     }
 
     @Test
+    void onlyATypedLimitedListOmitsRead() {
+        MemberRights typed = MemberRights.parse("call:read");
+
+        assertThat(typed.omitsRead()).isTrue();
+        assertThat(typed).isEqualTo(MemberRights.parse(typed.fullText()));
+        assertThat(Stream.of("read", "all", "send,call,serve", "call:a, read").map(MemberRights::parse))
+                .noneMatch(MemberRights::omitsRead);
+        RightsTable stored = RightsTable.decode(new RightsTable(typed, Map.of(bob.endpoint, typed)).encode());
+        assertThat(List.of(stored.byDefault(), stored.of(bob.endpoint)))
+                .containsOnly(typed)
+                .noneMatch(MemberRights::omitsRead);
+    }
+
+    @Test
     void refusalNamesTheWrongWordUnlessItCouldBeASecret() {
         assertThatThrownBy(() -> MemberRights.parse("send, cal:db")).hasMessageContaining("'cal:db' is no right");
         assertThatThrownBy(() -> MemberRights.parse("SU" + "A".repeat(56))).hasMessageNotContaining("SUA");

@@ -39,7 +39,7 @@ public record OwnRights(ChainState chain, Endpoint self) {
         return new ProblemException(
                 403,
                 MISSING,
-                "You lack the right " + right + " in room " + chain.subject() + ", where you may only " + granted()
-                        + ". An owner grants it with `unibus room allow`.");
+                "You lack the right " + right + " in room " + chain.subject() + ", where you may only "
+                        + granted().textIn(chain.policy()) + ". An owner grants it with `unibus room allow`.");
     }
 }

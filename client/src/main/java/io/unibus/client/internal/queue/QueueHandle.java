@@ -6,6 +6,7 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.conversation.DeletionMarks;
 import io.unibus.client.internal.queue.ledger.ChildOrigin;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
@@ -85,6 +86,13 @@ final class QueueHandle implements JobHandle {
         }
     }
 
+    /** Returns the job for a read of its contents, which a deleted conversation refuses. */
+    private LedgerJob shown() {
+        LedgerJob known = latest();
+        new DeletionMarks(log).requireShown(known);
+        return known;
+    }
+
     /** Returns whether the job has left the ledger in frames that this client has skipped. */
     private boolean isLost() {
         synchronized (live) {
@@ -147,7 +155,7 @@ final class QueueHandle implements JobHandle {
     @Override
     public Optional<JobRequest> request() {
         LedgerJob known = latest();
-        if (known.source().record().position() == 0) {
+        if (known.source().record().position() == 0 || new DeletionMarks(log).cover(known)) {
             return Optional.empty();
         }
         return BoundedWaits.awaitRead(
@@ -174,7 +182,7 @@ final class QueueHandle implements JobHandle {
     @Override
     public LiveOutput output() {
         endsPause();
-        return output.apply(latest());
+        return output.apply(shown());
     }
 
     @Override
@@ -232,7 +240,7 @@ final class QueueHandle implements JobHandle {
     @Override
     public Optional<JobContent> stepValue(String name) {
         idling.noteUse();
-        return StepValues.fetch(log, id, name);
+        return StepValues.fetch(log, shown().id(), name);
     }
 
     @Override

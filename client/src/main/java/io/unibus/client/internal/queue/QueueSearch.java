@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.conversation.DeletionMarks;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.LiveLedger;
@@ -111,6 +112,15 @@ final class QueueSearch {
         Map<KeyScope, JobInfo> latest = new LinkedHashMap<>();
         found.forEach(job -> latest.putIfAbsent(new KeyScope(job.submitter(), job.service()), job));
         return List.copyOf(latest.values());
+    }
+
+    /** Returns whether a job that another ledger has found is of a deleted conversation. */
+    boolean isDeleted(LedgerJob job) {
+        if (!DeletionMarks.canCover(job)) {
+            return false;
+        }
+        idling.awaitStart();
+        return new DeletionMarks(log).cover(job);
     }
 
     Predicate<LedgerJob> matching(Set<JobPhase> phases, Optional<String> service) {

@@ -5,6 +5,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.inspect.JobStories;
 import io.unibus.client.internal.inspect.JobStory;
 import io.unibus.client.internal.inspect.StoryFeed;
+import io.unibus.client.internal.queue.conversation.DeletionMarks;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.story.JobOutline;
@@ -38,6 +39,7 @@ final class QueueStories implements JobStories {
         LedgerJob job = search.findCurrent(BinaryId.parse(handle.id()))
                 .orElseThrow(
                         () -> new CallException(CallException.EXPIRED, "the queue no longer has job " + handle.id()));
+        new DeletionMarks(log).requireShown(job);
         JobOutline outline;
         synchronized (log.live()) {
             outline = JobOutline.of(log.live().state(), job, views.detailsOf(job));
@@ -62,7 +64,7 @@ final class QueueStories implements JobStories {
 
     @Override
     public StoryFeed feed(Set<JobPhase> phases, Optional<String> service, Optional<String> cursor) {
-        Predicate<LedgerJob> isWanted = search.matching(phases, service);
+        Predicate<LedgerJob> isWanted = search.matching(phases, service).and(job -> !search.isDeleted(job));
         return reader.feed(job -> Optional.of(job).filter(isWanted).map(views::detailsOf), cursor);
     }
 }

@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue;
 
 import io.unibus.client.CallException;
+import io.unibus.client.internal.queue.conversation.DeletionMarks;
 import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -82,17 +83,19 @@ final class QueueViews {
     private final LiveLedger live;
     private final InstantSource clock;
     private final QueueHost host;
+    private final DeletionMarks marks;
 
     QueueViews(QueueLog log) {
         this.members = log.members();
         this.live = log.live();
         this.clock = log.host().runtime();
         this.host = log.host();
+        this.marks = new DeletionMarks(log);
     }
 
-    /** Returns false for a job that has ended too long ago, and only waits to be dropped. */
+    /** Returns false for a job that has ended too long ago or in a deleted conversation, and only waits to be dropped. */
     boolean isKept(LedgerJob job) {
-        return job.isOpen() || job.ended() + host.policy().maxAge().toMillis() > clock.millis();
+        return job.isOpen() || (job.ended() + host.policy().maxAge().toMillis() > clock.millis() && !marks.cover(job));
     }
 
     JobPhase phaseOf(LedgerJob job) {
@@ -144,6 +147,7 @@ final class QueueViews {
             case QueueRecord.Wait.SPACE -> Optional.of(JobDetails.WaitReason.SPACE);
             default -> signal.map(name -> JobDetails.WaitReason.SIGNAL);
         };
+        boolean isDeleted = marks.cover(job);
         return new Details(
                 infoOf(job),
                 phase,
@@ -153,14 +157,14 @@ final class QueueViews {
                 timeIf(phase == JobPhase.DELAYED && job.due() != QueueRecord.Wait.ENDLESS, job.due()),
                 timeIf(!job.isOpen(), job.ended()),
                 job.isCancelling(),
-                ifAny(job.progress()),
+                ifAny(isDeleted ? "" : job.progress()),
                 job.steps().stream().map(LedgerJob.Step::name).toList(),
                 job.failures().stream()
                         .map(failure -> new JobDetails.AttemptError(
                                 failure.attempt(),
                                 Instant.ofEpochMilli(failure.time()),
                                 failure.code(),
-                                textOf(job, failure)))
+                                isDeleted ? "" : textOf(job, failure)))
                         .toList(),
                 job.origin().map(origin -> origin.parent().toString()),
                 childrenOf(job),

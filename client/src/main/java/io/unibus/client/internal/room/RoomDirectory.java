@@ -119,6 +119,11 @@ public final class RoomDirectory {
         requestUpdate();
     }
 
+    /** Returns the endpoints whose invitations are accepted. */
+    public Set<Endpoint> inviters() {
+        return Set.copyOf(inviters);
+    }
+
     /** Calls a handler once for each room, present and future. */
     public void onRoom(Consumer<JoinedRoom> handler) {
         table.addHandler(handler).forEach(room -> room.runHandler(() -> handler.accept(room)));

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** Deletes expired conversations, in each client that works on jobs and may write values. Thread-safe. */
+/** Deletes expired conversations and marks, in each client that works on jobs and may write values. Thread-safe. */
 final class ConversationExpiry implements LedgerObserver {
     private static final long INTERVAL = Duration.ofMinutes(1).toNanos();
 
@@ -69,6 +69,9 @@ final class ConversationExpiry implements LedgerObserver {
                 .filter(conversation -> hasExpired(conversation, now))
                 .flatMap(conversation -> StoredTurn.valuesOf(conversation.turns()).stream())
                 .toList());
+        if (log.host().knowsTime()) {
+            values.sweep(new DeletionMarks(log).expiredAt(steadyNow()));
+        }
     }
 
     /** Returns the conversations without an open job, by the whole log. */
@@ -88,8 +91,12 @@ final class ConversationExpiry implements LedgerObserver {
 
     /** Returns whether a conversation had expired at a time. A clock that is unconfirmed or has just leapt lets none expire. */
     boolean hasExpired(StoredConversation conversation, long time) {
-        long now = log.host().runtime().millis()
+        return !conversation.isKept()
+                || (log.host().knowsTime() && conversation.expires() <= Math.min(time, steadyNow()));
+    }
+
+    private long steadyNow() {
+        return log.host().runtime().millis()
                 - log.host().runtime().clock().recentLeap().toMillis();
-        return !conversation.isKept() || (log.host().knowsTime() && conversation.expires() <= Math.min(time, now));
     }
 }

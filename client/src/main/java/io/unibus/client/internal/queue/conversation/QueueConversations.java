@@ -6,10 +6,8 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.log.LedgerObserver;
-import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueContent;
-import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.relay.TurnStore;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.ConversationTurn;
@@ -28,14 +26,10 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The conversations of a queue. It reads and deletes them, and connects the parts that write and sweep them. Thread-safe. */
 public final class QueueConversations implements TurnStore {
     private static final int PAGE_BYTES = 1 << 20;
-
-    /** Only the last notes of a stopped turn compete with its deletion. */
-    private static final int MAX_DELETIONS = 32;
 
     private record InfoView(String group, String service, int turns, long bytes, Instant updated, Instant expires)
             implements RoomConversations.ConversationInfo {}
@@ -239,37 +233,18 @@ public final class QueueConversations implements TurnStore {
 
     @Override
     public boolean delete(String group) {
-        return deleteIn(TurnName.prefixOf(group, Optional.empty()));
+        return delete(group, Optional.empty());
     }
 
     @Override
     public boolean delete(String group, String service) {
-        return deleteIn(TurnName.prefixOf(group, Optional.of(service)));
+        return delete(group, Optional.of(service));
     }
 
-    /** Deletes the turns that are stored now, and cancels the open ones. A tombstone ends one that this member may not cancel. */
-    private boolean deleteIn(String prefix) {
-        log.host().epochs().ownRights().requireSend();
-        Map<TurnName, Boolean> wasOpen =
-                storedIn(prefix).stream().collect(Collectors.toMap(StoredTurn::name, StoredTurn::isOpen));
-        wasOpen.forEach((name, isOpen) -> {
-            if (isOpen) {
-                values.putTombstone(name);
-                log.writer().writeAndAwait(PendingWrite.of(new QueueRecord.Cancel(name.job())));
-            }
-        });
-        for (int round = 0; round < MAX_DELETIONS; round++) {
-            List<LedgerValue> left = storedIn(prefix).stream()
-                    .filter(turn -> wasOpen.containsKey(turn.name()))
-                    .flatMap(
-                            turn -> (wasOpen.getOrDefault(turn.name(), false) ? turn.pieces() : turn.values()).stream())
-                    .toList();
-            if (!values.delete(left, /* evenIfLost= */ true)) {
-                return round > 0 || wasOpen.containsValue(true);
-            }
-        }
-        throw new ProblemException(
-                409, "value-changed", "Another member keeps writing to this conversation. Delete it again.");
+    private boolean delete(String group, Optional<String> service) {
+        log.host().requireFlows("conversations");
+        onUse.run();
+        return new ConversationDeletion(log, values, group, service).run();
     }
 
     @Override

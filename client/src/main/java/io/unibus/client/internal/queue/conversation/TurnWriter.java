@@ -35,6 +35,7 @@ final class TurnWriter {
     private final TurnValues values;
     private final ConversationExpiry expiry;
     private final ConversationSpace space;
+    private final DeletionMarks marks;
 
     /** The end of the last change of each turn. The changes of tools that run together take turns, and so do not conflict. */
     private final Map<BinaryId, CompletableFuture<Boolean>> lastChanges = new ConcurrentHashMap<>();
@@ -44,6 +45,7 @@ final class TurnWriter {
         this.values = values;
         this.expiry = expiry;
         this.space = space;
+        this.marks = new DeletionMarks(log);
     }
 
     TurnStore.BegunTurn begin(String id, String input, TurnStore.TurnTerms terms) {
@@ -83,7 +85,7 @@ final class TurnWriter {
     }
 
     private TurnStore.BegunTurn tryBegin(LedgerJob job, String input, TurnStore.TurnTerms terms) {
-        if (values.inLedger(state -> job.isOpen() && StoredTurn.of(state, job).isEmpty())) {
+        if (values.inLedger(state -> job.isOpen() && StoredTurn.of(state, job).isEmpty() && !marks.cover(job))) {
             create(job, input, terms);
         }
         LoadedTurn turn = load(job);
@@ -198,7 +200,7 @@ final class TurnWriter {
             stored.ifPresent(deleted -> values.sweep(deleted.pieces())); // of a write that the deletion has overtaken
             return new ProblemException(
                     409,
-                    "conversation-deleted",
+                    DeletionMarks.CODE,
                     "The conversation was deleted during this turn. A new message begins a new one.");
         });
     }

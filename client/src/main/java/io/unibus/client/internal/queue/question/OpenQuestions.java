@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.question;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.conversation.DeletionMarks;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.FrameCache;
@@ -73,8 +74,9 @@ public final class OpenQuestions {
     }
 
     private List<Open> openAmong(Function<LedgerState, Stream<LedgerJob>> jobs) {
+        DeletionMarks marks = new DeletionMarks(log);
         List<Candidate> candidates = log.atEnd(state -> jobs.apply(state)
-                .filter(job -> job.isOpen() && !job.isCancelling())
+                .filter(job -> job.isOpen() && !job.isCancelling() && !marks.cover(job))
                 .flatMap(job -> candidatesOf(state, job))
                 .toList());
         Map<String, Signed> questions = fetch(candidates);
