@@ -138,7 +138,7 @@ final class RightsIT {
         assertThat(asAlice("invite list", node)).doesNotContain("caller");
     }
 
-    /** The inviter's record of an invitation never has the word read, so it is the same as one that release 0.7.0 has issued. */
+    /** Admits a joiner by the inviter's record, which never has the word read, and so equals one of release 0.7.0. */
     private void admitByARecordWithoutRead(RoomId queue, TestNode node) {
         String string = asAlice("invite " + queue + " --name caller --may read,call:b --no-wait", node)
                 .strip();
