@@ -163,6 +163,27 @@ final class EvilFilesIT {
     }
 
     @Test
+    void nameNeverGivesAnOlderVersionInPlaceOfADamagedOne() {
+        String older = put("prices");
+        String ofBob = bob.put(FileUpload.of("notes", new byte[1])).id();
+        String newer = put("prices");
+        String unknown = "0".repeat(32);
+        node.answer(
+                "GET /rooms/[^/]+/files",
+                (request, truth) -> new String(truth, StandardCharsets.UTF_8)
+                        .replace(newer, unknown)
+                        .getBytes(StandardCharsets.UTF_8));
+
+        assertCode(() -> bob.download("prices", directory), "file-ambiguous");
+        assertThatThrownBy(() -> alice.files().delete("prices")).hasMessageContaining(unknown);
+        assertThat(bob.list()).extracting(StoredFile::id).containsExactly(older, ofBob);
+        assertThat(bob.find(older).name()).isEqualTo("prices");
+        assertThat(bob.find("notes").id()).isEqualTo(ofBob);
+        String again = put("prices");
+        assertThat(bob.find("prices").id()).isEqualTo(again);
+    }
+
+    @Test
     @Threat("choose a directory or replace a file by its name")
     void namesStayInTheDirectory() {
         Map.of("../x", "_._x", "-", "_", ".bashrc", "_bashrc", "a\nb", "a_b").forEach((name, safe) -> {

@@ -27,9 +27,12 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -102,7 +105,14 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public List<StoredFile> list() {
-        return run(TIMEOUT, this::readAll).stream().map(FileSeals.Opened::file).toList();
+        return run(
+                TIMEOUT,
+                transfer -> transfer.list(/* all= */ false).stream()
+                        .flatMap(status -> openListed(transfer, status).stream())
+                        .filter(opened -> opened.rights().maySend())
+                        .map(FileSeals.Opened::file)
+                        .sorted(Comparator.comparing(StoredFile::sentAt))
+                        .toList());
     }
 
     @Override
@@ -115,14 +125,6 @@ public final class FileEngine implements RoomFiles, HeldFiles {
                                 .orElseGet(() -> seals.outline(status)))
                         .sorted(Comparator.comparing(StoredFile::sentAt))
                         .toList());
-    }
-
-    private List<FileSeals.Opened> readAll(FileTransfer transfer) {
-        return transfer.list(/* all= */ false).stream()
-                .flatMap(status -> openListed(transfer, status).stream())
-                .filter(opened -> opened.rights().maySend())
-                .sorted(Comparator.comparing(opened -> opened.file().sentAt()))
-                .toList();
     }
 
     /** Leaves out what does not open, since one member's bad file must not hide all others. */
@@ -153,13 +155,40 @@ public final class FileEngine implements RoomFiles, HeldFiles {
             FileId id = new FileId(nameOrId);
             return transfer.ask(storage -> seals.open(id, storage.status(id)));
         }
-        List<FileSeals.Opened> named = readAll(transfer).stream()
-                .filter(opened -> opened.file().name().equals(nameOrId))
-                .toList();
-        if (named.stream().map(opened -> opened.file().sender()).distinct().count() > 1) {
+        return newestNamed(transfer, nameOrId);
+    }
+
+    /** Refuses a name if its sender has since stored a file that does not open, because that may be a newer version. */
+    private FileSeals.Opened newestNamed(FileTransfer transfer, String name) {
+        Map<FileStatus, FileSeals.Opened> named = new LinkedHashMap<>();
+        List<FileStatus> unopened = new ArrayList<>();
+        for (FileStatus status : transfer.list(/* all= */ false)) {
+            Optional<FileSeals.Opened> opened = openListed(transfer, status);
+            if (opened.isEmpty()) {
+                unopened.add(status);
+            } else if (opened.get().rights().maySend()
+                    && opened.get().file().name().equals(name)) {
+                named.put(status, opened.get());
+            }
+        }
+        if (named.values().stream()
+                        .map(opened -> opened.file().sender())
+                        .distinct()
+                        .count()
+                > 1) {
             throw FileProblems.ambiguous();
         }
-        return named.stream().reduce((older, newer) -> newer).orElseThrow(FileProblems::notFound);
+        Map.Entry<FileStatus, FileSeals.Opened> newest = named.entrySet().stream()
+                .sorted(Comparator.comparing(entry -> entry.getValue().file().sentAt()))
+                .reduce((older, newer) -> newer)
+                .orElseThrow(FileProblems::notFound);
+        for (FileStatus other : unopened) {
+            if (other.sender().equals(newest.getValue().file().sender())
+                    && !other.storedAt().isBefore(newest.getKey().storedAt())) {
+                throw FileProblems.mayBeSuperseded(other.id());
+            }
+        }
+        return newest.getValue();
     }
 
     @Override

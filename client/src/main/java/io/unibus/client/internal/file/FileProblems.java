@@ -54,4 +54,12 @@ final class FileProblems {
                 "file-ambiguous",
                 "Several members have sent a file with this name. Give an id from `unibus file list`.");
     }
+
+    static ProblemException mayBeSuperseded(FileId unopened) {
+        return new ProblemException(
+                409,
+                "file-ambiguous",
+                "The sender of this name has since sent file " + unopened
+                        + ", which does not open, and may be a newer version. Have it sent again, or give an id from `unibus file list`.");
+    }
 }
