@@ -131,22 +131,55 @@ final class FinalOutcomesTest {
     }
 
     @Test
-    void bookkeepingLeavesAJobAllItsSteps() {
+    void failuresTakeNoStepUnlessAChildFollowsThem() {
         JobHandle order = failed(job -> {
             job.joinOutcomes(job.spawnAll("pay", List.of(CHILD.text("card"), CHILD.text("cash"))), Optional.empty());
-            for (int i = 0; i < 1_000; i++) {
-                job.step("line " + i, () -> "");
-            }
+            storeLines(job, 1_000);
             requireUp();
-            job.joinOutcomes(List.of(job.spawn("nobody", JobRequest.to("lost"))), Optional.empty());
             act(job, "child");
-        });
-        scene.jobs(world.carol).work("lost", job -> {
-            throw JobFailureException.permanent("lost", "it is lost");
         });
 
         assertThat(retry(order)).isEmpty();
         assertThat(effects).containsExactly("cash", "invoice");
+    }
+
+    private static void storeLines(IncomingJob job, int count) throws Exception {
+        for (int i = 0; i < count; i++) {
+            job.step("line " + i, () -> "");
+        }
+    }
+
+    private void payOrSendInvoice(IncomingJob job) throws Exception {
+        ChildJob card = job.spawn("pay", CHILD.text("card"));
+        if (job.joinOutcomes(List.of(card), Optional.empty()).get(0).error().isPresent()) {
+            act(job, "child");
+        }
+    }
+
+    @Test
+    void retryKeepsAFailureThatALongJobHasActedOn() {
+        JobHandle order = failed(job -> {
+            storeLines(job, 600);
+            payOrSendInvoice(job);
+            requireUp();
+        });
+
+        assertThat(retry(order)).isEmpty();
+        assertThat(effects).containsExactly("invoice");
+    }
+
+    @Test
+    void jobWithoutAStepForAFailureStopsBeforeItsFallback() {
+        scene.work(world.bob, job -> {
+            storeLines(job, 1_000);
+            payOrSendInvoice(job);
+        });
+        JobHandle order = scene.submit(JOB);
+        assertFails("too-many-steps", order);
+        isDown = false;
+
+        assertThat(retry(order)).isEmpty();
+        assertThat(effects).containsExactly("card");
     }
 
     @ParameterizedTest

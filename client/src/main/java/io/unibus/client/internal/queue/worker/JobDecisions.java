@@ -12,10 +12,10 @@ import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.client.internal.queue.record.RecordNote;
-import io.unibus.client.internal.run.JobLabel;
 import io.unibus.client.internal.run.RunEvent;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
+import io.unibus.protocol.frame.MessageType;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -37,7 +37,6 @@ final class JobDecisions {
     /** Begins the names of the empty steps for events. As deadlines, they make no outcome final. */
     private static final String EVENT_STEP = StoredQuestion.DEADLINE + "decisions ↻0";
 
-    private static final int MAX_OWN_STEPS = 100;
     private static final int DIGEST_BYTES = 16;
 
     final JoinedNames joined = new JoinedNames();
@@ -48,7 +47,6 @@ final class JobDecisions {
     private final AttemptWaits waits;
     private final IncomingJob steps;
     private final NoteCache notes;
-    private final OnceWarnings warnings;
     private final JoinFailures stored = new JoinFailures();
     private final JoinFailures shown = new JoinFailures();
     private final RunNotes events = new RunNotes();
@@ -61,13 +59,12 @@ final class JobDecisions {
     /** True while no step follows the time-out of a wait for a signal. */
     private volatile boolean hasOpenTimeOut;
 
-    JobDecisions(QueueLog log, QueueAttempt attempt, IncomingJob steps, NoteCache notes, OnceWarnings warnings) {
+    JobDecisions(QueueLog log, QueueAttempt attempt, IncomingJob steps, NoteCache notes) {
         this.log = log;
         this.attempt = attempt;
         this.waits = new AttemptWaits(log, attempt);
         this.steps = steps;
         this.notes = notes;
-        this.warnings = warnings;
     }
 
     /** Returns the final failures, at least those in which the ledger may differ. */
@@ -165,11 +162,7 @@ final class JobDecisions {
      */
     boolean write(QueueRecord.Step step, Function<Optional<RecordNote>, CompletableFuture<Boolean>> writer) {
         boolean isAction = WaitSteps.isAction(step);
-        Optional<RecordNote> due = isAction && isLoaded ? shown.noteBeyond(stored) : Optional.empty();
-        Optional<RecordNote> failures = due.filter(note -> fitsWith(step, note));
-        if (!failures.equals(due)) {
-            warnOfSpace();
-        }
+        Optional<RecordNote> failures = isAction ? failuresFor(step) : Optional.empty();
         boolean isStored = writeWithEvents(step, failures, writer);
         if (isStored && isAction) {
             failures.map(JoinFailures::of).ifPresent(stored::addAll);
@@ -221,20 +214,34 @@ final class JobDecisions {
         }
     }
 
-    private boolean fitsWith(QueueRecord.Step step, RecordNote note) {
-        return note.size() <= StepSpace.FREE_NOTE_BYTES || fits(step.value().bytes().length + note.size());
+    /** Returns the failures that go with an action. If its value leaves them no space, an empty step takes them first. */
+    private Optional<RecordNote> failuresFor(QueueRecord.Step step) {
+        Optional<RecordNote> due = isLoaded ? shown.noteBeyond(stored) : Optional.empty();
+        int size = step.value().bytes().length;
+        if (size > 0
+                && due.filter(note -> size + note.size() + StepSpace.OVERHEAD > QueueBatch.MAX_RECORD_BYTES)
+                        .isPresent()) {
+            storeEmptyStep(OWN_STEP, RecordNote.TYPE);
+            return Optional.empty();
+        }
+        return due;
     }
 
-    /** Stores the events so far in empty steps, which wait for space like any other. */
+    /** Stores the events so far in empty steps. */
     void saveEvents() {
         requireAllEvents();
         int last = events.count();
         while (events.lacksUpTo(last)) {
-            try {
-                steps.storeStep(EVENT_STEP + (countOf(EVENT_STEP) + 1), QuestionDecision.TYPE, new byte[0]);
-            } catch (CallException e) {
-                throw StepSpace.isRefusal(e) ? fail(e.code(), String.valueOf(e.getMessage())) : e;
-            }
+            storeEmptyStep(EVENT_STEP, QuestionDecision.TYPE);
+        }
+    }
+
+    /** Stores a step only for its note. It waits for space like any other, and fails the job if it can never be stored. */
+    private void storeEmptyStep(String prefix, MessageType type) {
+        try {
+            steps.storeStep(prefix + (countOf(prefix) + 1), type, new byte[0]);
+        } catch (CallException e) {
+            throw StepSpace.isRefusal(e) ? fail(e.code(), String.valueOf(e.getMessage())) : e;
         }
     }
 
@@ -274,10 +281,6 @@ final class JobDecisions {
                                 .staysWithin(QueueShares.FIRST_STEP, (long) count * StepSpace.OVERHEAD, charge));
     }
 
-    private boolean hasSpareStep() {
-        return countOf(OWN_STEP) < MAX_OWN_STEPS && waits.query(LedgerJob::stepCount) < QueueLimits.MAX_STEPS / 2;
-    }
-
     private long countOf(String prefix) {
         return waits.query(job -> job.stepNames(0)).stream()
                 .filter(name -> name.startsWith(prefix))
@@ -286,29 +289,9 @@ final class JobDecisions {
 
     /** Stores an empty step if there is something to make final. A child cannot show that, since a retry may drop its entry. */
     void beforeChild() {
-        Optional<RecordNote> note = shown.noteBeyond(stored);
-        if (note.isEmpty() && !hasOpenTimeOut) {
-            return;
+        if (hasOpenTimeOut || shown.noteBeyond(stored).isPresent()) {
+            storeEmptyStep(OWN_STEP, RecordNote.TYPE);
         }
-        if (hasSpareStep() && fits(note.map(RecordNote::size).orElse(0))) {
-            steps.storeStep(OWN_STEP + (countOf(OWN_STEP) + 1), RecordNote.TYPE, new byte[0]);
-        } else {
-            warnOfSpace();
-        }
-    }
-
-    private boolean fits(int bytes) {
-        int charge = bytes + StepSpace.OVERHEAD;
-        return charge <= QueueBatch.MAX_RECORD_BYTES
-                && waits.query(job ->
-                        log.live().state().space().staysWithin(QueueShares.FIRST_STEP, StepSpace.OVERHEAD, charge));
-    }
-
-    private void warnOfSpace() {
-        warnings.warn(
-                "job {0} has no space to note a failure that its handler has acted on, so a retry by hand may run that child or wait"
-                        + " again: use fewer steps, or {1}",
-                JobLabel.of(steps), log.host().growthAdvice());
     }
 
     /** Fails this job as before, if a retry has reopened it although its failure, or that of an ancestor, is final. */

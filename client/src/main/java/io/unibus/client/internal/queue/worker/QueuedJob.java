@@ -62,7 +62,7 @@ final class QueuedJob
         this.job = attempt.job;
         this.record = record;
         this.waits = new AttemptWaits(log, attempt);
-        this.decisions = new JobDecisions(log, attempt, this, stores.notes(), stores.warnings());
+        this.decisions = new JobDecisions(log, attempt, this, stores.notes());
         this.host = new QueueRunHost(log, attempt, this, decisions, stores);
         this.steps = new RunSteps(this, host);
         this.emitter = stores.output().emitterOf(job.id(), attempt.token, attempt.decided());
