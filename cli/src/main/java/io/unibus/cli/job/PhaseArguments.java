@@ -40,11 +40,6 @@ final class PhaseArguments implements IParameterPreprocessor, ITypeConverter<Job
                 && !new StateArgument(value).isStateDirectory();
     }
 
-    /** Returns whether a value neither looks like a path nor names an existing state directory. */
-    static boolean isMereWord(String value) {
-        return value.matches("[A-Za-z,]+") && !new StateArgument(value).isStateDirectory();
-    }
-
     private static Optional<JobPhase> phase(String word) {
         return Stream.of(JobPhase.values())
                 .filter(phase -> JsonViews.word(phase).equals(word.strip()))

@@ -26,15 +26,17 @@ public record StateArgument(String text) {
 
     /** Returns the warning for this value, if it needs one. */
     public Optional<String> doubt(boolean hasFilter) {
-        if (text.isEmpty()) {
-            return hasFilter ? Optional.of("--state is empty, and filters nothing") : Optional.empty();
-        }
-        if (isMeantAsDirectory(hasFilter)) {
+        if (text.isEmpty() || isMeantAsDirectory(hasFilter)) {
             return Optional.empty();
         }
         return Optional.of("--state '" + text + "' names a state directory, and filters nothing: "
                 + (hasFilter ? "for a filter, use --phase; " : "")
                 + "for a directory, write ./ before its name to end this warning");
+    }
+
+    /** Returns whether the value is neither written as a path nor names an existing state directory. */
+    public boolean isMistypedFilter() {
+        return text.isEmpty() || !(isMeantAsDirectory(/* hasFilter= */ true) || isStateDirectory());
     }
 
     private boolean isMeantAsDirectory(boolean hasFilter) {

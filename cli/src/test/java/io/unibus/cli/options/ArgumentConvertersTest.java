@@ -13,11 +13,13 @@ final class ArgumentConvertersTest {
                 List.of("in-progress", "timed_out", "failed|done", "failed done", "failed, ", "open", "failed/done")) {
             assertThat(new StateArgument(text).doubt(true).orElseThrow()).contains("filters nothing", "--phase");
             assertThat(new StateArgument(text).doubt(false).orElseThrow()).doesNotContain("--phase");
+            assertThat(new StateArgument(text).isMistypedFilter()).isTrue();
         }
-        assertThat(new StateArgument("").doubt(true)).contains("--state is empty, and filters nothing");
+        assertThat(new StateArgument("").isMistypedFilter()).isTrue();
         assertThat(new StateArgument("").doubt(false)).isEmpty();
         for (String path : List.of("./failed", "/done", "failed/", "states/failed")) {
             assertThat(new StateArgument(path).doubt(true)).isEmpty();
+            assertThat(new StateArgument(path).isMistypedFilter()).isFalse();
         }
     }
 

@@ -107,24 +107,25 @@ final class QueueAdviceIT {
             assertThat(run.err()).isEmpty();
             assertThat(Path.of(states)).doesNotExist();
         }
-        for (String words :
-                List.of("job list filtered --state=", "job list filtered --phase=,", "room list --state open")) {
-            CommandRun run = scene.run("alice", words);
-            assertThat(run.exitCode()).isZero();
-            assertThat(run.err()).containsOnlyOnce("filters nothing");
+        for (String filter : List.of("--state=", "--phase=,", "--state=in-progress", "--state=failed/done")) {
+            CommandRun run = scene.run("alice", "job list filtered " + filter);
+            assertThat(run.exitCode()).isEqualTo(2);
+            assertThat(run.out()).isEmpty();
+            assertThat(run.err()).contains("it must be waiting");
         }
+        CommandRun rooms = scene.run("alice", "room list --state open");
+        assertThat(rooms.exitCode()).isZero();
+        assertThat(rooms.err()).containsOnlyOnce("filters nothing");
     }
 
     @Test
-    void stateDirectoryWithoutASlashWorksWithAWarning(@TempDir Path directory) throws Exception {
+    void existingStateDirectoryWithoutASlashWorksWithAWarning(@TempDir Path directory) throws Exception {
         succeed("room create stated --queue");
-        assertThat(errorsIn(directory, "job list stated", "--state", "./failed, done"))
-                .doesNotContain("filters nothing");
+        for (String path : List.of("./failed, done", "./my-state")) {
+            assertThat(errorsIn(directory, "job list stated", "--state", path)).doesNotContain("filters nothing");
+        }
 
         assertThat(errorsIn(directory, "job list stated", "--state", "my-state"))
-                .contains("filters nothing");
-        assertThat(errorsIn(directory, "job list stated", "--state", "my-state"))
-                .as("once the directory exists")
                 .contains("filters nothing");
         assertThat(errorsIn(directory, "room list", "--state", "my-state")).doesNotContain("filters nothing");
         assertThat(errorsIn(directory, "job list stated", "--state", "failed, done"))
