@@ -71,11 +71,15 @@ final class HistorySalvageIT {
     }
 
     private CommandRun salvage(String person, String... words) {
+        return salvage(0, person, words);
+    }
+
+    private CommandRun salvage(int exitCode, String person, String... words) {
         String profile = bus.profile(person).file().toString();
         CommandRun run =
                 CommandRun.of(Stream.concat(Stream.of("job", "salvage", "old", "--profile", profile), Stream.of(words))
                         .toList());
-        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(run.exitCode()).as(run.err()).isEqualTo(exitCode);
         return run;
     }
 
@@ -142,7 +146,7 @@ final class HistorySalvageIT {
         inviteBob();
         finish(alice, submit(alice, "", "late"), "", "LATE");
 
-        CommandRun run = salvage("Bob", "--ended");
+        CommandRun run = salvage(1, "Bob", "--ended");
 
         assertThat(run.err()).contains("you cannot read 1 of the history's frames", "the member who joined first");
         assertThat(run.out().lines()).singleElement().asString().contains("LATE");
@@ -156,7 +160,7 @@ final class HistorySalvageIT {
         owner.room("new").invite(guest, "Bob");
         submit(alice, "same", "of Alice");
         submit(bob, "same", "of Bob");
-        salvage("Bob", "new", "--yes");
+        salvage(1, "Bob", "new", "--yes");
 
         assertThat(salvage("Alice", "new", "--yes").out()).containsPattern("jobs +1 +2 +0");
 
