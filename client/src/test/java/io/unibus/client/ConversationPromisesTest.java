@@ -484,6 +484,20 @@ final class ConversationPromisesTest {
     }
 
     @Test
+    void followerThatCannotReadTheTurnGetsAGap() {
+        JobHandle job = parked("anna");
+        job.signal("go", "Paid.");
+        job.await(LONG);
+        world.bob.stop();
+        String head = values.list("unibus/turn/").get(0).name();
+        values.put(head, new MessageType("unibus/turn"), new byte[] {9}, OptionalLong.empty());
+
+        try (LiveOutput output = job.output()) {
+            assertThat(output.next(MOMENT).orElseThrow().gap()).isTrue();
+        }
+    }
+
+    @Test
     void firstVersionOfTheFormatIsReadAndALaterOneIsRefused() {
         String name = "unibus/turn/55579b557896d0ce1764c47fed644f9b/00e13ed7af55b27622f1d6eab5bec014/000000001.1800000."
                 + "0".repeat(32);

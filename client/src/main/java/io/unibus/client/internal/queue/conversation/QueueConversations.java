@@ -1,7 +1,5 @@
 package io.unibus.client.internal.queue.conversation;
 
-import io.unibus.client.CallException;
-import io.unibus.client.ProblemException;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
@@ -9,7 +7,6 @@ import io.unibus.client.internal.queue.log.LedgerObserver;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.relay.TurnStore;
-import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.ConversationTurn;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.RoomConversations;
@@ -68,12 +65,7 @@ public final class QueueConversations implements TurnStore {
             synchronized (log.live()) {
                 stored = StoredTurn.of(log.live().state(), job);
             }
-            try {
-                return stored.flatMap(found -> values.load(found)).map(LoadedTurn::record);
-            } catch (ProblemException | CallException e) {
-                ClientLog.warn("the output of job {0} may lack earlier text: {1}", job.id(), e.getMessage());
-                return Optional.empty();
-            }
+            return stored.flatMap(found -> values.load(found)).map(LoadedTurn::record);
         };
         return new TurnOutput(
                 output, Math.max(1, job.attempts()), turn, log.host().runtime()::nanoTime);

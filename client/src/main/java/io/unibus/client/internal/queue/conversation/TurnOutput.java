@@ -1,5 +1,8 @@
 package io.unibus.client.internal.queue.conversation;
 
+import io.unibus.client.CallException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OutputPart;
@@ -51,6 +54,10 @@ final class TurnOutput implements LiveOutput {
 
     private boolean hasGap;
     private boolean hasTurn;
+
+    /** True if the turn could not be read, and a gap has said so since the last restart. */
+    private boolean hasReportedUnreadTurn;
+
     private volatile boolean isClosed;
 
     TurnOutput(LiveOutput live, int attempt, Supplier<Optional<TurnRecord>> turn, LongSupplier nanoTime) {
@@ -109,6 +116,7 @@ final class TurnOutput implements LiveOutput {
 
     private void restart() {
         restarts = true;
+        hasReportedUnreadTurn = false;
         shown.setLength(0);
         keptNumber = 0;
         shownNumber = 0;
@@ -116,7 +124,7 @@ final class TurnOutput implements LiveOutput {
 
     /** Passes on the kept text that the program lacks. */
     private void catchUp() {
-        turn.get().ifPresent(record -> {
+        readTurn().ifPresent(record -> {
             hasTurn = true;
             String kept = record.text();
             String have = shown.toString();
@@ -134,6 +142,24 @@ final class TurnOutput implements LiveOutput {
                 pass(JobContent.of(MessageType.TEXT, new byte[0]));
             }
         });
+    }
+
+    /** Reads the turn. If it is unreadable, the live text goes on behind a gap. */
+    private Optional<TurnRecord> readTurn() {
+        try {
+            Optional<TurnRecord> record = turn.get();
+            hasReportedUnreadTurn = false;
+            return record;
+        } catch (ProblemException | CallException e) {
+            hasTurn = false;
+            if (!hasReportedUnreadTurn) {
+                ClientLog.warn("the output of a turn has a gap: {0}", e.getMessage());
+                hasReportedUnreadTurn = true;
+                hasGap = true;
+                pass(JobContent.of(MessageType.TEXT, new byte[0]));
+            }
+            return Optional.empty();
+        }
     }
 
     private void show(String text) {
