@@ -73,7 +73,7 @@ final class DamagedQueueIT {
         node = TestNode.start(directory.resolve("data"), Map.of());
         alice = connect(Identity.create(directory.resolve("alice.seed")));
         fillWithAllKinds(create("middle"));
-        for (String name : List.of("end", "block", "catalog", "young", "checkpoint", "content")) {
+        for (String name : List.of("end", "unapplied", "block", "catalog", "young", "checkpoint", "content")) {
             JobQueue jobs = create(name).jobs();
             jobBeforeCheckpoint = jobs.submit("wait", "one").id();
             jobs.submit("wait", "two");
@@ -87,6 +87,7 @@ final class DamagedQueueIT {
 
         flip("ROOM_", "middle", "", 2);
         flip("ROOM_", "end", "", 1);
+        flip("ROOM_", "unapplied", "", 1);
         Files.delete(blocks("ROOM_", "block").get(0));
         flip("QUEUE_", "catalog", ".catalog", -1);
         flip("QUEUE_", "young", ".catalog", -1);
@@ -236,6 +237,15 @@ final class DamagedQueueIT {
         assertThat(requestsIn(target).stream().filter(job -> job.service().equals("wait")))
                 .map(job -> job.body().text())
                 .containsExactly(left == null ? new String[0] : left.split(" ", -1));
+    }
+
+    @Test
+    void rightsThatTheQueueHasNotAppliedAreNoSuccess() {
+        CommandRun run = run("room allow unapplied --members-may read");
+
+        assertThat(run.exitCode()).isOne();
+        assertThat(run.out()).isEmpty();
+        assertThat(run.err()).contains("the rights are signed, but");
     }
 
     @Test
