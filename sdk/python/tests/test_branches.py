@@ -480,8 +480,8 @@ class QueueTest(BusTest):
                 await job.answer("yes", question=support.id)
                 await self.asked(job, "boss")
             async with self.queue.work("either", handler):
-                await self.asked(job, "boss")
-                await job.answer("fine")
+                [boss] = await self.asked(job, "boss")
+                await job.answer("fine", question=boss.id)
                 self.assertEqual((await job.result()).json(), [1, "fine", 1])
 
     @asynchronous

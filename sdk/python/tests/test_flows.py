@@ -105,7 +105,9 @@ class FakeFlowsTest(ValuesContract):
         job.signal("go", "unheard")
         with self.assertRaisesRegex(AssertionError, "for ever"):
             job.run_sync(handler)
-        self.assertEqual([job.signal("go", text, sender="editor") for text in ("yes", "no")], [True, False])
+        self.assertEqual([job.signal("go", text, sender="editor") for text in ("yes", "yes")], [True, False])
+        with self.fails("signal-repeated"):
+            job.signal("go", "no", sender="editor")
         self.assertEqual(job.run_sync(handler).json(), ["yes"])
         turns = 2
         with self.fails("signal-name-reused"):

@@ -163,8 +163,7 @@ class QueueTest(BusTest):
         job, text = await self.queue.submit(service), "Old"
         async with self.queue.work(service, handler):
             for name in "sales", "finance":
-                await self.asked(job, name)
-                await job.answer("yes")
+                await job.answer("yes", question=(await self.asked(job, name)).id)
             await self.asked(job, "legal")
         text = "New"
         worker = await self.queue.work(service, handler)

@@ -135,5 +135,7 @@ class QuestionsTest(BusTest):
             await (await queue.job(job.id)).ask_again(second.id)
             while (await open_question(job)).id == second.id:  # noqa: ASYNC110
                 await asyncio.sleep(0.02)
-            await job.answer("no")
+            with self.fails("question-not-named", "Pay"):
+                await job.answer("no")
+            await job.answer("no", question=(await open_question(job)).id)
             self.assertEqual((await job.result()).json(), [None])

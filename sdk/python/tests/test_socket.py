@@ -57,8 +57,9 @@ class ScriptedTest(Test):
         )
         digest = hashlib.sha256(SEED.encode()).hexdigest()
         self.hello: dict[str, Any] = {"protocol": 1, "version": "0.8.0", "endpoint": "first", "seed_sha256": digest, "limits": limits}
-        variables = mock.patch.dict(os.environ, UNIBUS_GATEWAY=self.path, UNIBUS_PROFILE="")
+        variables = mock.patch.dict(os.environ, UNIBUS_GATEWAY=self.path)
         variables.start()
+        os.environ.pop("UNIBUS_PROFILE", None)
         self.addCleanup(variables.stop)
 
     @contextlib.asynccontextmanager
@@ -139,6 +140,10 @@ class SocketTest(ScriptedTest):
         (HOME / "other.seed").write_text(OTHER_SEED)
         exported = base64.urlsafe_b64encode(zlib.compress(PROFILE.encode())).decode().rstrip("=")
         async with self.gateway():
+            os.environ["UNIBUS_PROFILE_SECRET"] = ""
+            with self.fails("no-identity", "UNIBUS_PROFILE_SECRET is set but empty"):
+                await unibus.connect()
+            os.environ["UNIBUS_PROFILE"] = ""
             os.environ["UNIBUS_PROFILE_SECRET"] = f"'unibus-profile-{exported}'"
             await (await unibus.connect()).aclose()
             os.environ["UNIBUS_PROFILE"] = "named"

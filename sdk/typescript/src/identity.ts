@@ -20,8 +20,12 @@ export interface NamedIdentity {
 }
 
 export async function namedIdentity(env: Environment, signal: AbortSignal | undefined): Promise<NamedIdentity | undefined> {
-  const variable = ['UNIBUS_IDENTITY', 'UNIBUS_PROFILE', SECRET].find((name) => env[name]);
-  if (!variable) return undefined;
+  const present = ['UNIBUS_IDENTITY', 'UNIBUS_PROFILE', SECRET].filter((name) => env[name] !== undefined);
+  if (present.length === 0) return undefined;
+  const variable = present.find((name) => env[name]);
+  if (!variable) {
+    throw new UnibusError('no-identity', `${present.at(-1)} is set but empty: give it a value, or unset it to use the gateway's identity`);
+  }
   try {
     const seed = seedIn(variable === SECRET ? String(env[SECRET]) : await read(fileOf(variable, env), signal));
     return { variable, seedSha256: createHash('sha256').update(seed).digest('hex') };

@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import { parseJson, type Schema } from './schema.js';
 
 /** Received content that can also be read as JSON. */
@@ -8,7 +9,10 @@ export type WithJson<T> = T & {
 
 export const JSON_TYPE = 'application/json';
 
-/** Makes a body of a value, as `JSON.stringify` writes it. Throws a `TypeError` for `undefined`, `NaN`, a `Map` and a `Set`. */
+/**
+ * Makes a body of a value, as `JSON.stringify` writes it.
+ * Throws a `TypeError` for `undefined`, `NaN`, and an object whose content would be dropped, such as a `Map`, a `Blob` or an `Error`.
+ */
 export function json(value: unknown): { type: string; text: string } {
   const text: string | undefined = JSON.stringify(value, refuseLoss);
   if (text === undefined) throw new TypeError(`JSON has no ${typeof value}: give another value, such as null`);
@@ -17,8 +21,21 @@ export function json(value: unknown): { type: string; text: string } {
 
 function refuseLoss(_key: string, value: unknown): unknown {
   if (typeof value === 'number' && !Number.isFinite(value)) throw new TypeError(`JSON has no ${value}: convert it`);
-  if (value instanceof Map || value instanceof Set) throw new TypeError(`JSON has no ${value.constructor.name}: convert it`);
+  if (typeof value === 'object' && value !== null && hidesContent(value)) {
+    throw new TypeError(`JSON has no ${value.constructor?.name || 'such object'}: convert it`);
+  }
   return value;
+}
+
+/** Returns whether the content of an object is not in its own fields, which are all that JSON gets. */
+function hidesContent(value: object): boolean {
+  if (isPlain(value) || types.isTypedArray(value) || types.isBoxedPrimitive(value)) return false;
+  return value instanceof Map || value instanceof Set || types.isNativeError(value) || Object.keys(value).length === 0;
+}
+
+/** Does not compare with `Object.prototype`, which differs between the contexts of a test runner. */
+export function isPlain(value: object): boolean {
+  return Array.isArray(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
 }
 
 /** Adds `json`, which is not enumerable, so that content can still be compared, cloned and posted to a thread. */

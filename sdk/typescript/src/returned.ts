@@ -1,23 +1,15 @@
 // Encodes what handlers and steps return.
 import { PermanentError } from './errors.js';
-import { JSON_TYPE } from './json.js';
+import { isPlain, JSON_TYPE } from './json.js';
 import type { Body, JobBody } from './types.js';
-import { isObject } from './wire.js';
+import { isObject, isTypedBody } from './wire.js';
 
 const jsonResults = new WeakMap<object, string>();
 
 /** Returns what a handler has returned or yielded, as JSON unless it is a body. */
 export function replyOf(value: unknown): Body {
   if (typeof value === 'string' || value instanceof Uint8Array) return value;
-  return isBody(value) ? value : { type: JSON_TYPE, text: storable('The handler', value, true) };
-}
-
-/** Further keys make an object a JSON value, unless it has bytes, as all received content does, or names a media type. */
-function isBody(value: unknown): value is Body {
-  if (!isObject(value) || typeof value.type !== 'string') return false;
-  if (value.data instanceof Uint8Array) return true;
-  const hasNoMore = Object.keys(value).every((key) => key === 'type' || key === 'text' || value[key] === undefined);
-  return typeof value.text === 'string' && (hasNoMore || value.type.includes('/'));
+  return isTypedBody(value) ? value : { type: JSON_TYPE, text: storable('The handler', value, true) };
 }
 
 /** Gives a text the type of JSON if the job's handler returns it. So the result of an agent's handler is always a string. */
@@ -50,6 +42,5 @@ export function storable(who: string, value: unknown, converts: boolean): string
 function survivesJson(value: unknown): boolean {
   if (typeof value === 'number') return Number.isFinite(value);
   if (!isObject(value)) return !['function', 'symbol', 'bigint'].includes(typeof value);
-  // Does not compare with Object.prototype, which differs between the contexts of a test runner.
-  return Array.isArray(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
+  return isPlain(value);
 }

@@ -21,7 +21,7 @@ export async function check<T>(schema: Schema<T>, value: unknown, what: string, 
 }
 
 export function parseJson<T>(text: string, schema?: Schema<T>): T {
-  if (!schema) return JSON.parse(text);
+  if (!schema) return JSON.parse(withoutMark(text));
   const verdict = schema['~standard'].validate(parse(text, 'The value', 'invalid-value'));
   if ('then' in verdict) throw new TypeError('json() cannot wait for a schema with asynchronous checks: give its value to the schema');
   return accepted(verdict, 'The value', 'invalid-value');
@@ -43,10 +43,15 @@ export function withInput<I extends { text: string | (() => Promise<string>) }, 
 
 function parse(text: string, what: string, code: string): unknown {
   try {
-    return JSON.parse(text);
+    return JSON.parse(withoutMark(text));
   } catch (cause) {
     throw new PermanentError(code, `${what} is not JSON`, { cause });
   }
+}
+
+/** Drops a byte order mark, with which programs on Windows begin a file. */
+function withoutMark(text: string): string {
+  return text.startsWith('\ufeff') ? text.slice(1) : text;
 }
 
 function accepted<T>(verdict: Verdict<T>, what: string, code: string): T {

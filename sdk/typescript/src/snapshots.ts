@@ -1,13 +1,13 @@
 // Copies the arguments of a write that is encoded only later, since its caller may change them at once.
 import { Buffer } from 'node:buffer';
 import type { JobRequest } from './types.js';
-import { isObject } from './wire.js';
+import { isObject, isTypedBody } from './wire.js';
 
 /** Copies a body. Anything else stays as it is, so that its encoding refuses it. */
 export function snapshotBody<B>(body: B, copy = (bytes: Uint8Array): Uint8Array => Buffer.from(bytes)): B {
   if (body instanceof Uint8Array) return copy(body) as B;
   if (body instanceof URL) return new URL(body) as B;
-  if (!isObject(body) || typeof body.type !== 'string') return body;
+  if (!isObject(body) || !isTypedBody(body as unknown)) return body;
   const { type, data } = body;
   return (data instanceof Uint8Array ? { type, data: copy(data) } : { type, text: body.text }) as B;
 }

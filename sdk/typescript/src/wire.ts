@@ -48,11 +48,18 @@ export function encodeBody(body: Body | undefined): Fields {
   if (body === undefined) return {};
   if (typeof body === 'string') return { text: body };
   if (body instanceof Uint8Array) return { data: view(body).toString('base64url') };
-  if (typeof body?.type === 'string') {
+  if (isTypedBody(body)) {
     if ('data' in body && body.data instanceof Uint8Array) return { type: body.type, ...encodeBody(body.data) };
     if ('text' in body && typeof body.text === 'string') return { type: body.type, text: body.text };
   }
-  throw new TypeError('A body is a string, a Uint8Array, { type, text } or { type, data }; for JSON, give json(value)');
+  throw new TypeError('A body is a string, a Uint8Array, { type, text } or { type, data }, without other keys; for JSON, give json(value)');
+}
+
+/** Returns whether an object is a body with a type. Only received content, which has both text and bytes, may have further keys. */
+export function isTypedBody(value: unknown): value is Exclude<Body, string | Uint8Array> {
+  if (!isObject(value) || typeof value.type !== 'string') return false;
+  const hasOnly = (field: string) => Object.keys(value).every((key) => key === 'type' || key === field || value[key] === undefined);
+  return value.data instanceof Uint8Array ? 'text' in value || hasOnly('data') : typeof value.text === 'string' && hasOnly('text');
 }
 
 /** Gives fields their names in camel case, and makes times, errors and content what the types promise. */

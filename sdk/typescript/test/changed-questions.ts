@@ -15,7 +15,7 @@ async function withChangedText(
   const job = await queue.submit('order');
   for (const name of answered) {
     await untilAsked(queue, name);
-    await job.answer('yes');
+    await job.answer('yes', { question: (await job.question())?.id });
   }
   await untilAsked(queue, 'legal');
   await old.close({ graceMs: 600_000 });

@@ -63,7 +63,8 @@ test('flows: a fake job does what a queue does', async (t) => {
   t.mock.method(console, 'warn', () => {});
   for (const [expected, handler] of cases) {
     const fake = new FakeJob('', { children: { double } });
-    fake.sendSignal('go', 'yes');
+    assert.deepEqual([fake.sendSignal('go', 'yes'), fake.sendSignal('go', 'yes')], [true, false]);
+    assert.throws(() => fake.sendSignal('go', 'no'), { code: 'signal-repeated' });
     assert.equal(await outcomeOf(fake.run(handler)), expected);
   }
 });

@@ -57,7 +57,7 @@ test('idle runs: a drain costs no attempt, withdraws nothing, and keeps each dec
 
   await service.close({ graceMs: 600_000 });
   await until(isAsking);
-  await job.answer('yes');
+  await job.answer('yes', { question: (await job.question())?.id });
   await using _next = await queue.work('order', handler);
   assert.deepEqual([(await job.result()).text, effects], ['yes 1', ['card', 'refund']]);
 });

@@ -30,13 +30,37 @@ test('what is no JSON is refused, and the fakes read JSON', async () => {
   assert.equal(await new FakeCall(['1', Uint8Array.of(50)]).json(), 12);
 });
 
+test('json() refuses an object whose content it would drop', async () => {
+  class Order {
+    cents = 48;
+  }
+  const failure = Object.assign(new Error('declined'), { code: 'card' });
+  for (const file of [new ArrayBuffer(4), new Blob(['scan']), new Headers({ a: 'b' }), /a/, Promise.resolve(), failure]) {
+    assert.throws(() => json({ file }), /JSON has no/);
+  }
+  assert.equal(json([{}, [], Object.create(null), new Order(), new Date(0)]).text, '[{},[],{},{"cents":48},"1970-01-01T00:00:00.000Z"]');
+});
+
+test('JSON may begin with a byte order mark', async () => {
+  const input = { '~standard': { validate: (value: unknown) => ({ value }) } };
+  const file = new TextEncoder().encode('\ufeff48\r\n');
+  assert.deepEqual([new FakeJob(file).json(), new FakeJob(file).json(input)], [48, 48]);
+});
+
 test('a returned object keeps the keys that no body has', async () => {
-  const answer = { type: 'answer', text: 'hi', score: 3 };
-  assert.deepEqual((await new FakeJob('').run(() => answer)).json(), answer);
-  assert.deepEqual((await new FakeCall().run(() => answer)).json(), answer);
+  for (const type of ['answer', 'text/html']) {
+    const answer = { type, text: 'hi', score: 3 };
+    assert.deepEqual((await new FakeJob('').run(() => answer)).json(), answer);
+    assert.deepEqual((await new FakeCall().run(() => answer)).json(), answer);
+    assert.throws(() => new FakeJob(answer), /without other keys/);
+  }
+  await assert.rejects(
+    new FakeJob('').run(() => ({ type: 'image/png', data: Uint8Array.of(1), pages: 3 })),
+    { code: 'invalid-value' },
+  );
   for (const body of [
     { type: 'answer', text: 'hi' },
-    { type: 'text/html', text: 'hi', score: 3 },
+    { type: 'text/html', data: Uint8Array.of(104, 105) },
     { type: 'answer', text: 'hi', data: Uint8Array.of(104, 105), attempt: 1 },
   ]) {
     const { type, text } = await new FakeJob('').run(() => body);

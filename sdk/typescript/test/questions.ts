@@ -95,7 +95,8 @@ test('questions: people see them together, and answer them', async () => {
   const second = (await job.question())?.id;
   await (await queue.job(job.id)).askAgain({ question: second });
   await until(async () => ![second, undefined].includes((await job.question())?.id));
-  await job.answer('no');
+  await assert.rejects(job.answer('no'), { code: 'question-not-named' });
+  await job.answer('no', { question: (await job.question())?.id });
   assert.equal((await job.result()).text, 'undefined');
   assert.equal((await job.info()).phase, 'done');
 });

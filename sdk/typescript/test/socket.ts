@@ -196,7 +196,8 @@ test('the identity of the environment must be that of the gateway', async (t) =>
   const exported = `'unibus-profile-${deflateSync(PROFILE).toString('base64url')}'`;
   const env = { ...scriptedGateway(t).env, HOME: directory, UNIBUS_PROFILE_SECRET: exported };
 
-  await (await open({ env })).close();
+  await (await open({ env: { ...env, UNIBUS_PROFILE: '' } })).close();
+  await assert.rejects(open({ env: { ...env, UNIBUS_PROFILE_SECRET: '' } }), { code: 'no-identity', message: /set but empty/ });
   await (await open({ env: { ...env, UNIBUS_PROFILE: 'named' } })).close();
   await assert.rejects(open({ env: { ...env, UNIBUS_PROFILE: 'nobody' } }), { code: 'no-identity', message: /unibus\/nobody/ });
   for (const secret of [SEED, SEED.slice(0, 30), PROFILE, exported.slice(1, -1)]) {

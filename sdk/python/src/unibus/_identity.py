@@ -20,7 +20,12 @@ _SECRET = re.compile(r"SU[A-Z2-7]{16}|unibus-profile-|[^/]{40}|\n")
 
 
 def naming_variable(environment: Mapping[str, str]) -> str | None:
-    return next((name for name in ("UNIBUS_IDENTITY", "UNIBUS_PROFILE", SECRET_VARIABLE) if environment.get(name)), None)
+    """Returns the variable that names an identity. An empty one, as a missing secret leaves it, must not mean the gateway's."""
+    present = [name for name in ("UNIBUS_IDENTITY", "UNIBUS_PROFILE", SECRET_VARIABLE) if name in environment]
+    chosen = next((name for name in present if environment[name]), None)
+    if present and not chosen:
+        raise UnibusError("no-identity", f"{present[-1]} is set but empty: give it a value, or unset it to use the gateway's identity")
+    return chosen
 
 
 async def seed_digest(variable: str, environment: Mapping[str, str]) -> str:

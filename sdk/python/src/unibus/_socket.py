@@ -29,7 +29,7 @@ class SharedGateway:
     def __init__(self, path: str, environment: Mapping[str, str]) -> None:
         self.path = path
         self._environment = environment
-        self._variable = naming_variable(environment)
+        self._variable: str | None = None
         self._digest = ""
         self._endpoint = ""
 
@@ -50,6 +50,7 @@ class SharedGateway:
         return SharedGateway(str(Path(path).absolute()), dict(os.environ))
 
     async def prepare(self) -> None:
+        self._variable = naming_variable(self._environment)
         if self._variable and not self._digest:
             self._digest = await seed_digest(self._variable, self._environment)
 

@@ -1,3 +1,4 @@
+import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import { withChunks } from '../contents.js';
 import { CallError, PermanentError, UnibusError } from '../errors.js';
@@ -136,9 +137,15 @@ export class FakeFlows implements FlowStore {
   }
 
   addSignal(signal: WithJson<JobSignal>): boolean {
-    const isFirst = ![...this.#signals.keys()].some(({ name, sender }) => name === signal.name && sender === signal.sender);
-    if (isFirst) this.#signals.set(signal, this.#host.tick());
-    return isFirst;
+    const first = [...this.#signals.keys()].find(({ name, sender }) => name === signal.name && sender === signal.sender);
+    if (!first) this.#signals.set(signal, this.#host.tick());
+    else if (first.type !== signal.type || Buffer.compare(first.data, signal.data) !== 0) {
+      throw new UnibusError(
+        'signal-repeated',
+        `The job has the signal '${first.name}' of this sender with other content: use another name`,
+      );
+    }
+    return !first;
   }
 
   async waitForSignal(name: string, signalName: string, options: SignalOptions): Promise<Poll<WithJson<JobSignal> | undefined>> {

@@ -236,7 +236,10 @@ class FakeJob(IncomingJob):
             sender, sender_name = self.submitter, sender_name or self.submitter_name
         signal = JobSignal(body.data, body.type, name=name, sender=sender, sender_name=sender_name)
         self._attempt.flows.clock.give(signal)
-        return self._attempt.flows.signals.setdefault((name, sender), signal) is signal
+        first = self._attempt.flows.signals.setdefault((name, sender), signal)
+        if (first.type, first.data) != (signal.type, signal.data):
+            raise UnibusError("signal-repeated", f"the job has the signal {name!r} of this sender with other content: use another name")
+        return first is signal
 
     def cancel(self, code: str = "cancelled") -> None:
         """Cancels the handler's task, as a queue does with ``cancelled`` or ``time-limit``. `run` then raises that `CallError`."""

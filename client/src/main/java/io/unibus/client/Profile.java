@@ -5,7 +5,6 @@ import io.unibus.client.internal.profile.ProfileFile;
 import io.unibus.client.internal.profile.ProfileLine;
 import io.unibus.client.internal.profile.ProfilePlaces;
 import io.unibus.client.internal.profile.ProfileText;
-import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.net.URI;
@@ -63,7 +62,7 @@ public final class Profile {
 
     /**
      * Reads the profile that {@code UNIBUS_PROFILE} names, or else the one in {@code UNIBUS_PROFILE_SECRET}, or else {@code default}.
-     * Fails like {@link #load(Path)}.
+     * Fails like {@link #load(Path)}, and also if an empty variable would leave the choice to {@code default}.
      */
     public static Profile load() {
         return load(ProfilePlaces.ofProcess());
@@ -72,9 +71,10 @@ public final class Profile {
     static Profile load(ProfilePlaces places) {
         Optional<String> secret = places.secret();
         if (secret.isEmpty()) {
-            places.emptyChoice()
-                    .ifPresent(empty ->
-                            ClientLog.warn("{0}, so the default profile applies: give it a value, or unset it", empty));
+            Optional<String> empty = places.emptyChoice();
+            if (empty.isPresent()) {
+                throw new IdentityException(empty.get() + ": give it a value, or unset it to use the default profile");
+            }
             return load(places.chosen());
         }
         try {

@@ -114,6 +114,10 @@ final class BranchPromisesTest {
         return JobQuestion.of(name, "Why?");
     }
 
+    private static void answerOldest(JobHandle job) {
+        job.answer("yes", Optional.empty(), job.question().map(OpenQuestion::id));
+    }
+
     @Test
     void reminderGoesOutBesideAnOpenQuestion() {
         JobHandle job = start(run -> {
@@ -246,7 +250,7 @@ final class BranchPromisesTest {
         world.time.pass(LONG);
         assertThat(job.questions()).map(OpenQuestion::name).containsExactly("a", "b");
 
-        job.answer("yes");
+        answerOldest(job);
         Instant end = world.time.instant().plus(MINUTE);
         world.time.pass(PARKED);
 
@@ -543,7 +547,7 @@ final class BranchPromisesTest {
                 "race",
                 List.of(approvals.apply(run), () -> run.waitForSignal("stop").name()))));
         for (int i = 0; i < 2; i++) {
-            job.answer("yes");
+            answerOldest(job);
             world.time.pass(MINUTE);
         }
         text.set("Publish it?");
@@ -566,7 +570,7 @@ final class BranchPromisesTest {
         world.time.pass(LONG);
         assertThat(job.question().orElseThrow().text()).isEqualTo("Publish it?");
 
-        job.answer("yes");
+        answerOldest(job);
 
         assertThat(job.await(MINUTE).text()).isEqualTo("stop");
         assertThat(effects).containsExactly("notify");

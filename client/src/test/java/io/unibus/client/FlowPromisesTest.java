@@ -287,7 +287,8 @@ final class FlowPromisesTest {
         JobHandle child = seenBy(world.bob, top.details().children().get(0).id());
 
         assertThat(child.signal("go", "bob")).isTrue();
-        assertThat(child.signal("go", "again")).isFalse();
+        assertThat(child.signal("go", "bob")).isFalse();
+        assertRefused("signal-repeated", () -> child.signal("go", "again"));
         world.time.pass(PARKED);
         assertThat(child.details().awaitedSignal()).contains("go");
         assertThat(child.details().due()).isEmpty();
@@ -361,7 +362,10 @@ final class FlowPromisesTest {
                 .as("what it waits for")
                 .isTrue();
         assertThat(seenBy(world.bob, job.id()).signal("early", "")).isTrue();
-        assertThat(seenBy(world.carol, scene.submit(JOB).id()).signal("go", "x".repeat(2_000)))
+        JobHandle idle = seenBy(world.carol, scene.submit(JOB).id());
+        world.time.pass(Duration.ofSeconds(1));
+        assertThat(idle.details().phase()).isEqualTo(JobPhase.RUNNING);
+        assertThat(idle.signal("go", "x".repeat(2_000)))
                 .as("what a job waits for that has not parked yet")
                 .isTrue();
         job.signal("go", "yes");

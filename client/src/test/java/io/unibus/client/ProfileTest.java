@@ -163,9 +163,12 @@ final class ProfileTest {
     }
 
     @Test
-    void emptyVariableIsNamedUnlessAnotherChoosesTheIdentity() {
-        assertThat(new ProfilePlaces(Map.of(Profile.SECRET_VARIABLE, "")).emptyChoice())
-                .contains("UNIBUS_PROFILE_SECRET is set but empty");
+    void emptyVariableIsRefusedUnlessAnotherChoosesTheIdentity() {
+        for (String name : List.of(Profile.SECRET_VARIABLE, "UNIBUS_PROFILE", "UNIBUS_IDENTITY")) {
+            assertThatExceptionOfType(IdentityException.class)
+                    .isThrownBy(() -> Profile.load(new ProfilePlaces(Map.of(name, ""))))
+                    .withMessageStartingWith(name + " is set but empty");
+        }
         assertThat(new ProfilePlaces(Map.of(Profile.SECRET_VARIABLE, "x", "UNIBUS_PROFILE", "")).emptyChoice())
                 .isEmpty();
         assertThat(new ProfilePlaces(Map.of()).emptyChoice()).isEmpty();

@@ -71,7 +71,8 @@ final class QuestionPromisesTest {
     }
 
     private void answer(JobHandle job, String text) {
-        assertThat(job.answer(text)).isTrue();
+        assertThat(job.answer(text, Optional.empty(), job.question().map(OpenQuestion::id)))
+                .isTrue();
         world.time.pass(PARKED);
     }
 
@@ -131,6 +132,9 @@ final class QuestionPromisesTest {
         answer(job, "refund");
 
         assertThat(job.answer("refund", Optional.empty(), first)).isFalse();
+        assertRefused("question-closed", () -> job.answer("decline", Optional.empty(), first));
+        assertRefused("question-closed", () -> job.answer("refund", Optional.of("late"), first));
+        assertRefused("question-not-named", () -> job.answer("refund"));
         assertRefused("question-closed", () -> seenBy(world.bob, job).answer("refund", Optional.empty(), first));
         assertThat(job.question().orElseThrow().text()).isEqualTo("Refund 480?");
         answer(job, "decline");
@@ -145,6 +149,27 @@ final class QuestionPromisesTest {
 
         answer(job, "refund");
         assertFails("question-changed", job);
+    }
+
+    @Test
+    void answerWithoutAnIdCountsOnlyWhileTheJobHasAskedOneQuestion() {
+        JobHandle job = start(run -> {
+            run.ask(JobQuestion.of("small", "Refund 48?").timeout(QueueScene.LONG));
+            run.reply(run.ask(JobQuestion.of("large", "Refund 4800?"))
+                    .orElseThrow()
+                    .text());
+        });
+        assertThat(job.answer("yes")).isTrue();
+        world.time.pass(PARKED);
+        String open = job.question().orElseThrow().id();
+
+        ProblemException refusal = assertThrows(ProblemException.class, () -> job.answer("yes"));
+
+        assertThat(refusal.code()).isEqualTo("question-not-named");
+        assertThat(refusal).hasMessageContainingAll("Refund 4800?", job.id() + " --question " + open);
+        assertThat(job.details().signals()).hasSize(1);
+        answer(job, "no");
+        assertThat(job.await(MOMENT).text()).isEqualTo("no");
     }
 
     @Test

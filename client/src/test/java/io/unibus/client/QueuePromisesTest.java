@@ -372,7 +372,7 @@ final class QueuePromisesTest {
     }
 
     @Test
-    void keyOfACancelledJobThatDoesNotStopGivesThatJob() {
+    void keyOfACancelledJobThatDoesNotStopIsRefused() {
         JobRequest keyed = JOB.key("report").lease(MINUTE.multipliedBy(2));
         JobHandle job = scene.submit(keyed);
         scene.work(bob, LONG);
@@ -380,8 +380,13 @@ final class QueuePromisesTest {
 
         assertThat(job.cancel()).isTrue();
         for (int repeat = 0; repeat < 30; repeat++) { // if each waited, they would outlast the lease
-            assertThat(scene.submit(keyed).id()).isEqualTo(job.id());
+            assertThatThrownBy(() -> scene.submit(keyed))
+                    .hasMessageContaining(job.id())
+                    .isInstanceOfSatisfying(
+                            ProblemException.class, e -> assertThat(e.code()).isEqualTo("key-in-use"));
         }
+        assertFails("cancelled", job);
+        assertThat(scene.submit(keyed).isDuplicate()).isFalse();
     }
 
     @Test

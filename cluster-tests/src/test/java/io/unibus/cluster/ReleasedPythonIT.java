@@ -21,6 +21,12 @@ final class ReleasedPythonIT {
             "test_agents.py test_queue_without_flows_fails_the_first_attempt",
             "test_flows.py test_flows_need_an_upgrade");
 
+    /** The calls that answer one of several questions without its id. */
+    private static final List<String> WITH_AN_UNNAMED_QUESTION = List.of(
+            "test_branches.py job.answer(\"fine\")",
+            "test_holds.py job.answer(\"yes\")",
+            "test_questions.py job.answer(\"no\")");
+
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -31,6 +37,13 @@ final class ReleasedPythonIT {
         Path library = ReleasedTree.copyLibrary(scenario, "python");
         leaveOut(library, WITH_JOBS_IN_A_HISTORY);
         leaveOut(library, WITH_A_PLAIN_QUEUE);
+        for (String call : WITH_AN_UNNAMED_QUESTION) {
+            String[] words = call.split(" ", 2);
+            ReleasedTree.replaceOnce(
+                    library.resolve("tests/" + words[0]),
+                    words[1],
+                    words[1].replace(")", ", question=(await job.question()).id)"));
+        }
 
         assertThat(tools.run(library, "env", "PYTHONPATH=" + library.resolve("src"), "python3", "-m", "unittest"))
                 .containsPattern("(?m)^Ran [1-9]");

@@ -22,6 +22,12 @@ final class ReleasedTypeScriptIT {
             "agents.ts test('an agent fails at once in a queue without flows'",
             "flows.ts test('flows: output needs no upgrade, and a signal does'");
 
+    /** The calls that answer one of several questions without its id. */
+    private static final List<String> WITH_AN_UNNAMED_QUESTION = List.of(
+            "changed-questions.ts job.answer('yes')",
+            "idle-runs.ts job.answer('yes')",
+            "questions.ts job.answer('no')");
+
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -32,6 +38,13 @@ final class ReleasedTypeScriptIT {
         Path library = ReleasedTree.copyLibrary(scenario, "typescript");
         leaveOut(library, WITH_JOBS_IN_A_HISTORY);
         leaveOut(library, WITH_A_PLAIN_QUEUE);
+        for (String call : WITH_AN_UNNAMED_QUESTION) {
+            String[] words = call.split(" ", 2);
+            ReleasedTree.replaceOnce(
+                    library.resolve("test/" + words[0]),
+                    words[1],
+                    words[1].replace(")", ", { question: (await job.question())?.id })"));
+        }
         // One test starts a node itself, and connects with an identity that it never adds.
         ReleasedTree.replaceOnce(library.resolve("test/stops.ts"), "['node', ", "['node', '--bus-auth', 'off', ");
         new NpmDirectory(library, Optional.empty()).installPackages();

@@ -179,7 +179,7 @@ public final class FakeJob implements IncomingJob {
         return signal(new JobSignal(name, sender, sender.equals(submitter) ? submitterName() : Optional.empty(), body));
     }
 
-    /** Stores a signal with content of any type. The first one for each name and sender counts. */
+    /** Stores a signal with content of any type. Other content with the same name and sender fails as {@code signal-repeated}. */
     public FakeJob signal(JobSignal signal) {
         JobContent copy = JobContent.of(
                 signal.content().type(),

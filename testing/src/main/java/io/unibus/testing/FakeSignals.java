@@ -7,6 +7,7 @@ import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.SignalWait;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,15 +19,17 @@ final class FakeSignals {
     private final List<JobSignal> stored = new ArrayList<>();
     private final Map<String, Optional<JobSignal>> answers = new HashMap<>();
 
-    /** Stores a signal, unless its sender has sent one of that name. */
+    /** Stores a signal, unless its sender has sent the same one. Refuses other content under its name. */
     void add(JobSignal signal) {
         SignalWait.named(signal.name()); // checks the name
-        List<String> ofSender = stored.stream()
+        List<JobSignal> ofSender = stored.stream()
                 .filter(other -> other.sender().equals(signal.sender()))
-                .map(JobSignal::name)
                 .toList();
-        if (ofSender.contains(signal.name())) {
-            return;
+        for (JobSignal first : ofSender) {
+            if (first.name().equals(signal.name())) {
+                requireSameContent(first, signal);
+                return;
+            }
         }
         if (stored.size() >= QueueLimits.MAX_SIGNALS || ofSender.size() >= QueueLimits.MAX_SIGNALS_OF_SENDER) {
             throw new ProblemException(
@@ -35,6 +38,17 @@ final class FakeSignals {
                     "A job has at most 1000 signals, and 250 of one sender. Go on in a new job.");
         }
         stored.add(signal);
+    }
+
+    private static void requireSameContent(JobSignal first, JobSignal second) {
+        if (!first.content().type().equals(second.content().type())
+                || !Arrays.equals(first.content().bytes(), second.content().bytes())) {
+            throw new ProblemException(
+                    409,
+                    "signal-repeated",
+                    "The job has the signal '" + first.name()
+                            + "' of this sender with other content, and only the first one counts. Use another name.");
+        }
     }
 
     /** Returns the answer to a wait. It is final, unless it is empty and the wait has no time-out. */

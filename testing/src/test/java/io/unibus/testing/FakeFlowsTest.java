@@ -122,7 +122,8 @@ final class FakeFlowsTest {
         assertThatThrownBy(() -> fake.run(handler))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("for ever for the signal 'ok'");
-        fake.signal("ok", "first", EDITOR).signal("ok", "second", EDITOR);
+        fake.signal("ok", "first", EDITOR).signal("ok", "first", EDITOR);
+        assertThatThrownBy(() -> fake.signal("ok", "second", EDITOR)).hasMessageContaining("other content");
 
         assertThat(fake.run(handler).text()).isEqualTo("first");
     }

@@ -9,6 +9,7 @@ import io.unibus.client.file.ContentSpool;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
 import io.unibus.client.job.JobAnswer;
+import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.JobSignal;
@@ -49,6 +50,10 @@ public final class ScriptFlow {
     @GuardedBy("this")
     private final Set<String> joined = new HashSet<>();
 
+    /** The names whose children a join has taken. Another join would repeat their results, as in a round without a spawn. */
+    @GuardedBy("this")
+    private final Set<String> usedUp = new HashSet<>();
+
     /** @param members finds a member by its endpoint or its signed name */
     public ScriptFlow(StepRun steps, Function<String, Endpoint> members) {
         this.steps = steps;
@@ -80,6 +85,7 @@ public final class ScriptFlow {
     }
 
     private synchronized void note(String name, ChildJob child) {
+        usedUp.remove(name);
         if (joined.remove(name)) {
             spawned.remove(name);
         }
@@ -89,15 +95,34 @@ public final class ScriptFlow {
     private synchronized List<String> beginJoin(List<String> names) {
         List<String> children = new ArrayList<>();
         for (String name : names) {
+            if (usedUp.contains(name)) {
+                throw JobFailureException.permanent(
+                        "child-unknown",
+                        "this job has spawned no child '" + name
+                                + "' since its last join of that name: skip the join in a"
+                                + " round without a spawn, or keep the output of the first join");
+            }
             children.addAll(spawned.getOrDefault(name, List.of(name)));
         }
         joined.addAll(names);
+        usedUp.addAll(names);
         return children;
+    }
+
+    private synchronized void allowAnotherJoin(List<String> names) {
+        names.forEach(usedUp::remove);
+    }
+
+    private static boolean hasTimedOut(ChildOutcome outcome) {
+        return outcome.error().map(CallException::code).equals(Optional.of(CallException.DEADLINE));
     }
 
     public AttemptMessage join(AttemptMessage request, SocketChannel connection) throws IOException {
         JsonMap terms = termsOf(request);
         List<ChildOutcome> outcomes = steps.join(beginJoin(terms.texts("names")), timeoutOf(terms));
+        if (timeoutOf(terms).isPresent() && outcomes.stream().anyMatch(ScriptFlow::hasTimedOut)) {
+            allowAnotherJoin(terms.texts("names"));
+        }
         if (wantsJson(terms)) {
             for (ChildOutcome outcome : outcomes) {
                 AttemptMessage.writePieces(lineOf(viewOf(outcome)), connection);

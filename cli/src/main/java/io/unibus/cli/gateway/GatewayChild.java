@@ -35,6 +35,9 @@ final class GatewayChild {
         ProcessBuilder builder = ChildPrograms.builder(command).inheritIO();
         UserLocale.restoreIn(builder.environment());
         builder.environment().put("UNIBUS_GATEWAY", socket.toAbsolutePath().toString());
+        // The gateway has found its identity. Without the secret, a library would refuse an empty variable.
+        builder.environment().remove("UNIBUS_PROFILE", "");
+        builder.environment().remove("UNIBUS_IDENTITY", "");
         CompletableFuture<GatewayChild> child = new CompletableFuture<>();
         SIGNALS.forEach(name -> ProcessSignals.handle(name, () -> child.join().pass(name)));
         try {

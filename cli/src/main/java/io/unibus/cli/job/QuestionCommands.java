@@ -5,6 +5,7 @@ import io.unibus.cli.job.table.QuestionRows;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.ConfirmationPrompt;
 import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.cli.terminal.PipeWatcher;
 import io.unibus.cli.terminal.PrintableText;
@@ -22,6 +23,7 @@ import io.unibus.gateway.view.FlowViews;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.gateway.view.QuestionText;
 import io.unibus.protocol.frame.MessageType;
+import java.io.PrintWriter;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -31,7 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,7 +43,20 @@ import picocli.CommandLine.Parameters;
 
 /** The commands with which a person finds and answers the questions of jobs. */
 final class QuestionCommands {
+    private static final String QUESTION_HELP = "The question. The first six or more characters of its id are enough.";
+
+    /** The question that a command is about. It need not be open. */
+    private record Target(JobHandle job, String id, Optional<OpenQuestion> open) {}
+
     private QuestionCommands() {}
+
+    private static void show(OpenQuestion question, PrintWriter out) {
+        TextTable table = new TextTable("JOB", question.job());
+        table.row("SERVICE", question.service());
+        QuestionRows.addQuestion(table, question);
+        table.print(out);
+        out.println();
+    }
 
     @Command(
             name = "questions",
@@ -117,13 +132,9 @@ final class QuestionCommands {
         private void print(OpenQuestion question) {
             if (json.isSet()) {
                 printJson(FlowViews.question(question));
-                return;
+            } else {
+                show(question, out());
             }
-            TextTable table = new TextTable("JOB", question.job());
-            table.row("SERVICE", question.service());
-            QuestionRows.addQuestion(table, question);
-            table.print(out());
-            out().println();
         }
     }
 
@@ -134,15 +145,12 @@ final class QuestionCommands {
         @Parameters(index = "1", paramLabel = "JOB", description = ID_HELP)
         private String id = "";
 
-        @Option(
-                names = "--question",
-                paramLabel = "ID",
-                description =
-                        "The question. The first six or more characters of its id are enough. Default: the oldest open one.")
-        private @Nullable String meant;
-
-        /** Runs an action with the job and the id of the question, and then reports it with the question's text. */
-        void withQuestion(Identity identity, String report, BiConsumer<JobHandle, Optional<String>> action) {
+        /**
+         * Runs an action with the job and the open question, and then reports it with the question's text.
+         *
+         * @param meant the value of {@code --question}
+         */
+        void withQuestion(Identity identity, @Nullable String meant, String report, Consumer<Target> action) {
             if (meant != null && !meant.matches("[0-9a-f]{" + SHORTEST_ID + ",}")) {
                 throw new ParameterException(
                         spec.commandLine(),
@@ -154,7 +162,7 @@ final class QuestionCommands {
                 Optional<OpenQuestion> open = job.questions().stream()
                         .filter(question -> question.id().startsWith(prefix))
                         .findFirst();
-                action.accept(job, Optional.of(open.map(OpenQuestion::id).orElse(prefix)));
+                action.accept(new Target(job, open.map(OpenQuestion::id).orElse(prefix), open));
                 String text = QuestionText.visible(open.map(OpenQuestion::text).orElse(prefix));
                 out().println("job " + job.id() + " " + report + ": " + PrintableText.of(text));
             });
@@ -166,10 +174,14 @@ final class QuestionCommands {
             description = {
                 "Answer the question for which a job waits.",
                 "",
+                "Once a job has asked more than one question, name the one that you have read with --question. Otherwise this shows the open question. At a terminal, it then asks whether you mean that one, and elsewhere it fails.",
+                "",
                 "The exit code is 1 if the answer is no choice, comes too late, or would not be accepted."
             },
             footer = {"", "Examples:", "  unibus job answer team.jobs 3fa9c1 Refund --question 7be204"})
     static final class Answer extends OneQuestionCommand {
+        private static final String NOT_NAMED = "question-not-named";
+
         @Parameters(
                 index = "2..*",
                 arity = "1..*",
@@ -178,20 +190,55 @@ final class QuestionCommands {
                         "A choice in any letter case, or else free text; words are joined by a space. A lone dash reads a pipe or a file on standard input, unless it follows `--`.")
         private List<String> words = List.of();
 
+        @Option(names = "--question", paramLabel = "ID", description = QUESTION_HELP)
+        private @Nullable String meant;
+
         @Option(names = "--comment", paramLabel = "TEXT", description = "A remark that goes with the choice.")
         private @Nullable String comment;
 
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
             String text = meansInput() ? input() : String.join(" ", words);
-            withQuestion(identity, "has your answer to", (job, question) -> {
-                if (!job.answer(text, Optional.ofNullable(comment), question)) {
+            withQuestion(identity, meant, "has your answer to", target -> {
+                if (!send(target, text)) {
                     throw new FatalException(
                             ExitCode.UNEXPECTED,
-                            "nothing was sent: job " + job.id()
+                            "nothing was sent: job " + target.job().id()
                                     + " has your answer already, and only the first one counts");
                 }
             });
+        }
+
+        /** Sends the answer. It names a question only if the person has done so, or has now seen and confirmed it. */
+        private boolean send(Target target, String text) {
+            Optional<String> remark = Optional.ofNullable(comment);
+            if (meant == null && target.open().isPresent()) {
+                try {
+                    return target.job().answer(text, remark, Optional.empty());
+                } catch (ProblemException e) {
+                    if (!e.hasCode(NOT_NAMED)) {
+                        throw e;
+                    }
+                    confirm(target.open().orElseThrow(), text);
+                }
+            }
+            return target.job().answer(text, remark, Optional.of(target.id()));
+        }
+
+        private void confirm(OpenQuestion question, String text) {
+            show(question, err());
+            if (!TerminalProbe.isTerminal(TerminalProbe.INPUT)) {
+                throw new ProblemException(
+                        HttpURLConnection.HTTP_CONFLICT,
+                        NOT_NAMED,
+                        "Nothing was sent, since the job has asked several questions. If you mean the one above, run "
+                                + commandText("answer", question.job(), "--question", question.id(), "TEXT") + ".");
+            }
+            new ConfirmationPrompt()
+                    .require(
+                            err(),
+                            "The job has asked several questions. Is '" + PrintableText.of(text)
+                                    + "' your answer to this one?");
         }
 
         /** Returns whether TEXT is a dash for standard input. Refuses input that may belong to a loop, since an answer is final. */
@@ -227,9 +274,16 @@ final class QuestionCommands {
             },
             footer = {"", "Examples:", "  unibus job ask-again team.jobs 3fa9c1"})
     static final class AskAgain extends OneQuestionCommand {
+        @Option(names = "--question", paramLabel = "ID", description = QUESTION_HELP + " Default: the oldest open one.")
+        private @Nullable String meant;
+
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
-            withQuestion(identity, "has your request to ask again", JobHandle::askAgain);
+            withQuestion(
+                    identity,
+                    meant,
+                    "has your request to ask again",
+                    target -> target.job().askAgain(Optional.of(target.id())));
         }
     }
 }

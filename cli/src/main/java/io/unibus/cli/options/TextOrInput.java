@@ -12,7 +12,7 @@ import picocli.CommandLine.ParseResult;
 public final class TextOrInput {
     private TextOrInput() {}
 
-    /** Warns of a doubtful source, and refuses a dash beside input that is meant for this command. */
+    /** Warns of a doubtful source, and refuses TEXT beside input that is meant for this command. */
     public static void check(ParseResult parsed) {
         if (parsed.isUsageHelpRequested()) {
             return;
@@ -40,7 +40,8 @@ public final class TextOrInput {
         } else if (words.equals(List.of("-")) && !parsed.originalArgs().contains("--")) {
             checkDash(command);
         } else if (hasOwnInput()) {
-            warn(command, "standard input is ignored, since TEXT is given: leave out TEXT, or add </dev/null");
+            throw new ParameterException(
+                    command, "both TEXT and standard input have content: leave out TEXT, or add </dev/null");
         }
     }
 

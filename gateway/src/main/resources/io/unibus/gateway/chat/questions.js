@@ -8,7 +8,7 @@ import { Poll } from './poll.js';
 
 /** The number of closed questions that may stay only to keep the others in their places. */
 const MAX_PLACEHOLDERS = 25;
-const CLOSED = 'Your answer does not count: the question was answered by somebody else, has changed, or has ended.';
+const CLOSED = 'Your answer does not count: the question was answered already, has changed, or has ended.';
 const REPEATED = 'This was not sent. You have answered before, and only your first answer counts.';
 
 /** The reply to exactly one question. A changed question has another id, and so another reply. */

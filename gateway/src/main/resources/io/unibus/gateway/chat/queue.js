@@ -145,7 +145,10 @@ export class Queue {
    * @param {string} text
    */
   async signal(id, name, text) {
-    const { changed } = await this.#room.ask('jobs.signal', { id, name, text });
+    const { changed } = await this.#room.ask('jobs.signal', { id, name, text }).catch((error) => {
+      if (error?.code !== 'signal-repeated') throw error;
+      return { changed: false };
+    });
     this.outdate();
     if (!changed) throw new Error('This text was not sent. You have answered before, and only your first answer counts.');
   }

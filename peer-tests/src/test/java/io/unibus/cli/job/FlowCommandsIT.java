@@ -101,7 +101,8 @@ final class FlowCommandsIT {
         JobHandle job = jobs.submit(JobRequest.to("report").attempts(1));
         String signal = "job signal flows " + job.id() + " approve ";
         succeed(signal + "no");
-        assertFails("alice", signal + "yes", 1, "only the first one counts");
+        assertFails("alice", signal + "no", 1, "only the first one counts");
+        assertFails("alice", signal + "yes", 1, "(signal-repeated)");
         Polling.everyMillis(50)
                 .await("the wait", () -> job.details().awaitedSignal().isPresent());
 
@@ -160,11 +161,46 @@ final class FlowCommandsIT {
         assertThat(succeed("job show flows " + job.id()))
                 .contains("ANSWER accepted, from Bob", "comment | now", "QUESTION ")
                 .doesNotContain("\u001b");
-        assertThat(scene.run("bob", answer + " PAY").exitCode()).isZero();
+        String second = job.question().orElseThrow().id();
+        assertFails("bob", answer + " PAY", 1, "`unibus " + answer + " --question " + second + " TEXT`");
+        assertThat(typeAtTerminal("no", answer + " PAY", 2))
+                .contains(second, "| Pay[U+001B][2J?", "Is 'PAY' your answer");
+        assertThat(job.details().signals()).hasSize(1);
+        assertThat(typeAtTerminal("yes", answer + " PAY", 0)).contains("has your answer");
 
         assertThat(job.await(HangLimit.DURATION).text())
                 .hasLineCount(2)
                 .contains("\"text\":\"Pay\",\"comment\":\"now\"", "\"sender_name\":\"Bob\"");
+    }
+
+    /** Runs a command of Bob at a terminal into which he types a line, and returns what that shows. */
+    private static String typeAtTerminal(String line, String command, int expectedCode)
+            throws IOException, InterruptedException {
+        String script = "SHELL=$BASH exec script -qec \"exec $(printf '%q ' \"$@\")\" /dev/null";
+        Process terminal = scene.startBy(List.of("bash", "-c", script, "bash"), "bob", command);
+        terminal.getOutputStream().write((line + "\n").getBytes(UTF_8));
+        terminal.getOutputStream().flush();
+        assertThat(exitCode(terminal)).isEqualTo(expectedCode);
+        return new String(terminal.getInputStream().readAllBytes(), UTF_8);
+    }
+
+    @Test
+    void roundWithoutASpawnGetsNoEarlierResultsButAJoinMayFollowItsTimeOut() throws Exception {
+        serve("rounds", """
+                unibus job spawn page slow x
+                unibus job join page --json --timeout 1ms
+                unibus job step timed-out -- true
+                echo "$(unibus job join page)"
+                unibus job step joined -- true
+                echo "$(unibus job join page)"
+                """);
+        JobHandle job = jobs.submit(JobRequest.to("rounds").attempts(1));
+        Polling.everyMillis(50)
+                .await("the time-out", () -> job.details().steps().contains("timed-out"));
+        jobs.work("slow", child -> child.reply("page"));
+
+        assertFails("alice", "job result flows " + job.id(), 1, "since its last join");
+        assertThat(job.details().steps()).contains("joined");
     }
 
     @Test
@@ -223,6 +259,7 @@ final class FlowCommandsIT {
                 unibus job spawn page broken x
                 unibus job wait approve --timeout 1ms && exit 3 || [ $? = 75 ]
                 unibus job join page --json | unibus job emit
+                unibus job spawn page broken x
                 unibus job join page
                 """);
 
@@ -306,7 +343,10 @@ final class FlowCommandsIT {
                 .endsWith("2\n");
         assertFails("alice", "value get flows in", 1, "no value");
         assertThat(inShell("run </dev/null", "value put flows in")).contains("the value is empty");
-        assertThat(inShell("run text" + file, "value put flows in")).contains("is ignored");
+        assertThat(inShell("run text" + file + "; echo $?", "value put flows in"))
+                .contains("both TEXT and")
+                .endsWith("2\n");
+        assertThat(succeed("value get flows in")).isEmpty();
         assertThat(inShell("{ read l; run; }" + file, "value put flows in")).contains("the rest of");
         assertThat(inShell("{ read l; run -- -; }" + file + "; : | run -", "value put flows in"))
                 .doesNotContain("unibus:");
@@ -314,10 +354,10 @@ final class FlowCommandsIT {
         assertThat(inShell("set -e; { read l; run -; }" + file + "; CALL_SERVICE=s run -" + file, "value put flows in"))
                 .doesNotContain("unibus:");
         assertThat(inShell("printf '%s\\n' a - b | while read l; do run $l || exit; done", "value put flows in"))
-                .doesNotContain("is ignored");
+                .doesNotContain("both TEXT and");
         assertThat(inShell("echo new | \"${words[@]}\" -; :", "value put flows in"))
                 .contains("is a dash");
-        assertThat(inShell("run alice" + file + "; :", "peers")).doesNotContain("is ignored");
+        assertThat(inShell("run alice" + file + "; :", "peers")).doesNotContain("both TEXT and");
         assertThat(inShell("{ run a --empty; run b; }" + file, signal)).containsSubsequence("'a'", "took 8 bytes");
     }
 

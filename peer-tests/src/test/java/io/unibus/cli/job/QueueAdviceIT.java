@@ -70,7 +70,8 @@ final class QueueAdviceIT {
         Polling.everyMillis(10)
                 .await("the new question", () -> job.details().steps().size() > 1);
 
-        Process answer = scene.start("bob", "job answer old " + job.id() + " -");
+        String renewed = job.question().orElseThrow().id();
+        Process answer = scene.start("bob", "job answer old " + job.id() + " --question " + renewed + " -");
         try (OutputStream input = answer.getOutputStream()) {
             input.write("\ufeffWe are\nsorry.\r\n".getBytes(UTF_8));
         }

@@ -14,6 +14,7 @@ import io.unibus.client.internal.queue.log.EndedJobs;
 import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.question.JobSnapshot;
 import io.unibus.client.internal.queue.question.OpenQuestions;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -31,6 +32,7 @@ import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OpenQuestion;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -194,8 +196,7 @@ final class QueueHandle implements JobHandle {
         RecordVerdict verdict = reserve.write(record);
         // The ledger stores signals until a cancelled handler has stopped, but no wait can get them.
         if (verdict.kind() == RecordVerdict.Kind.IGNORED || isCancelling()) {
-            throw new ProblemException(
-                    409, "job-ended", "Job " + id + " has ended, and takes no signal. See how with `unibus job show`.");
+            throw ended();
         }
         return switch (verdict.kind()) {
             case DENIED ->
@@ -204,8 +205,38 @@ final class QueueHandle implements JobHandle {
                         "too-many-signals",
                         "A job takes 1,000 signals, and 250 from one member. Go on in a new job.");
             case FULL -> throw QueueRefusals.noSpaceFor(log, "the signal");
+            case DUPLICATE -> {
+                requireSameAsFirst(record);
+                yield false;
+            }
             default -> QueueRefusals.isApplied(log, verdict);
         };
+    }
+
+    private ProblemException ended() {
+        return new ProblemException(
+                409, "job-ended", "Job " + id + " has ended, and takes no signal. See how with `unibus job show`.");
+    }
+
+    /** Refuses a signal that the ledger has dropped for its name, unless the job has the same content from this member. */
+    private void requireSameAsFirst(QueueRecord.Signal dropped) {
+        JobSnapshot seen = JobSnapshot.find(log, id).orElseThrow(this::ended);
+        boolean isSame = seen.signals().stream()
+                .filter(signal -> signal.name().equals(dropped.name()))
+                .filter(signal -> signal.sender().equals(log.writer().id().sender()))
+                .flatMap(signal -> seen.read(signal).stream())
+                .anyMatch(signed -> signed.record() instanceof QueueRecord.Signal first
+                        && first.content().type().equals(dropped.content().type())
+                        && Arrays.equals(
+                                first.content().bytes(), dropped.content().bytes()));
+        if (!isSame) {
+            throw new ProblemException(
+                    409,
+                    "signal-repeated",
+                    "Job " + id + " has your signal '" + dropped.name()
+                            + "' with other content, and only the first one counts."
+                            + " Send this under another name, for which the handler waits too.");
+        }
     }
 
     private boolean isCancelling() {

@@ -9,6 +9,7 @@ import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.job.JobAnswer;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.OpenQuestion;
@@ -25,6 +26,9 @@ import java.util.stream.Stream;
 
 /** Lists and answers the questions for which jobs wait. It shows only what a worker has signed. Thread-safe. */
 public final class OpenQuestions {
+    /** The length up to which an error repeats the text of a question. A part of a text could mislead. */
+    private static final int QUOTED_LENGTH = 300;
+
     private static final String NEW_KEY_ADVICE =
             " If one of them has a new key, an owner must remove the old one, and run `unibus job ask-again ROOM JOB`.";
 
@@ -174,7 +178,8 @@ public final class OpenQuestions {
     public boolean answer(JobHandle handle, String text, Optional<String> comment, Optional<String> meant) {
         BinaryId job = BinaryId.parse(handle.id());
         Optional<Open> found = find(job, meant);
-        if (found.isEmpty() && meant.filter(id -> hasAnswered(job, id)).isPresent()) {
+        if (found.isEmpty()
+                && meant.filter(id -> isRepetition(job, id, text, comment)).isPresent()) {
             return false;
         }
         Open open = found.orElseThrow(() -> closed(job));
@@ -189,8 +194,11 @@ public final class OpenQuestions {
                             + ". Pass it on to them."
                             + (allowed.isEmpty() ? "" : NEW_KEY_ADVICE));
         }
-        boolean isNew = handle.signal(
-                question.signalAfter(open.seen().heardBy(question)), contentOf(question.terms(), text, comment));
+        String content = contentOf(question.terms(), text, comment);
+        if (meant.isEmpty() && hasAskedSeveral(open.seen())) {
+            throw notNamed(open);
+        }
+        boolean isNew = handle.signal(question.signalAfter(open.seen().heardBy(question)), content);
         if (AnswerRace.isLost(log, question)) {
             throw closed(job);
         }
@@ -219,24 +227,40 @@ public final class OpenQuestions {
                 .findFirst();
     }
 
-    private boolean hasAnswered(BinaryId job, String id) {
-        return id.length() == BinaryId.DIGITS
-                && JobSnapshot.find(log, job).stream()
-                        .filter(seen -> !wasAskedAgain(seen, id))
-                        .flatMap(seen -> seen.signals().stream())
-                        .anyMatch(signal -> signal.sender().equals(own().self())
-                                && signal.name().startsWith(StoredQuestion.signalOf(id)));
+    /** Counts closed questions too, and each new version of one, since a person may have read any of them. */
+    private static boolean hasAskedSeveral(JobSnapshot seen) {
+        return seen.steps().stream()
+                        .filter(step -> StoredQuestion.idIn(step.name()).isPresent())
+                        .count()
+                > 1;
     }
 
-    /** Returns whether a worker has replaced a question at an owner's request, so that no answer to it counts. */
-    private static boolean wasAskedAgain(JobSnapshot seen, String id) {
+    /** Returns whether this member has given this very answer to a question before, and that one counts. */
+    private boolean isRepetition(BinaryId job, String id, String text, Optional<String> comment) {
+        return JobSnapshot.find(log, job).stream()
+                .anyMatch(seen -> storedIn(seen, id)
+                        .filter(question -> !AnswerRace.isRenewed(seen, question))
+                        .anyMatch(question -> seen.answerTo(question)
+                                .filter(first -> first.sender().equals(own().self()))
+                                .filter(first -> isSame(question.terms(), first, text, comment))
+                                .isPresent()));
+    }
+
+    private static Stream<StoredQuestion> storedIn(JobSnapshot seen, String id) {
         return seen.steps().stream()
                 .filter(step -> StoredQuestion.idIn(step.name()).equals(Optional.of(id)))
                 .flatMap(step -> seen
                         .await(seen.log().records().read(step.value()))
                         .flatMap(record -> verify(seen.job(), step.name(), record))
                         .stream())
-                .anyMatch(signed -> AnswerRace.isRenewed(seen, signed.question()));
+                .map(Signed::question);
+    }
+
+    /** Returns whether an answer says nothing that the first one lacks. So it may leave the comment out. */
+    private static boolean isSame(JobQuestion terms, JobAnswer first, String text, Optional<String> comment) {
+        Optional<String> remark = comment.filter(words -> !words.isBlank()).map(String::strip);
+        return contentOf(terms, first.text(), first.comment())
+                .equals(contentOf(terms, text, remark.or(first::comment)));
     }
 
     private static String contentOf(JobQuestion terms, String text, Optional<String> comment) {
@@ -252,6 +276,21 @@ public final class OpenQuestions {
                                     + String.join(", ", terms.choices()) + ".");
         }
         return answer.get().strip() + remark.map(words -> "\n" + words).orElse("");
+    }
+
+    private static ProblemException notNamed(Open open) {
+        JobQuestion terms = open.question().terms();
+        String text = terms.text().length() <= QUOTED_LENGTH
+                ? "It reads \"" + terms.text().replaceAll("\\p{C}+", " ") + "\"."
+                : "Read it with `unibus job questions`.";
+        return new ProblemException(
+                409,
+                "question-not-named",
+                "Job " + open.question().job()
+                        + " has asked several questions, so an answer needs the id of the one that you have"
+                        + " read. Nothing was sent. The question " + open.id() + " is open. " + text
+                        + " To answer it, give that id as `question`, or run `unibus job answer ROOM "
+                        + open.question().job() + " --question " + open.id() + " TEXT`.");
     }
 
     private static ProblemException closed(BinaryId job) {
