@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code unibus value}: reads and writes the named values of a queue. */
@@ -67,7 +68,9 @@ public final class ValueCommand extends BaseCommand {
         protected void run(Identity identity, ControlPlaneClient client) {
             JobContent content = StandardInput.smallContent(words, err());
             if (words.isEmpty() && content.size() == 0) {
-                notices().tell("there is neither TEXT nor input, so the value is empty: give \"\" if you mean that");
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "there is neither TEXT nor input, so nothing was stored: for an empty value, give \"\" as TEXT");
             }
             withValues(identity, values -> {
                 long stored = expected.apply(version -> values.put(name, content.type(), content.bytes(), version));

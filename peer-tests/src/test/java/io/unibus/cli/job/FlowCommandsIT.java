@@ -342,7 +342,11 @@ final class FlowCommandsIT {
                 .contains("is a dash")
                 .endsWith("2\n");
         assertFails("alice", "value get flows in", 1, "no value");
-        assertThat(inShell("run </dev/null", "value put flows in")).contains("the value is empty");
+        assertThat(inShell("run kept </dev/null; run </dev/null; echo $?", "value put flows in"))
+                .contains("nothing was stored")
+                .endsWith("2\n");
+        assertThat(succeed("value get flows in")).isEqualTo("kept");
+        assertThat(inShell("run '' </dev/null", "value put flows in")).doesNotContain("unibus:");
         assertThat(inShell("run text" + file + "; echo $?", "value put flows in"))
                 .contains("both TEXT and")
                 .endsWith("2\n");
