@@ -40,7 +40,7 @@ public final class RemoteServer {
     /**
      * Returns a request that only the trusted members can get. The first use of a name takes a second, in which the room answers.
      *
-     * @throws CallException {@code no-worker}, already explained, when the name is new and nobody offers it
+     * @throws CallException {@code no-worker}, already explained, when the name is new and nobody offers it; {@code server-ambiguous}
      */
     public CallRequest request() {
         if (!members.choose(() -> offering(service))) {

@@ -17,6 +17,7 @@ import io.unibus.gateway.loopback.LoopbackAddress;
 import io.unibus.gateway.port.PortService;
 import io.unibus.gateway.port.RemotePort;
 import io.unibus.gateway.port.TcpListener;
+import io.unibus.gateway.port.TrustedMembers;
 import io.unibus.gateway.port.http.HttpListener;
 import io.unibus.protocol.Endpoint;
 import java.io.IOException;
@@ -131,6 +132,9 @@ final class PortConnectCommand extends BusRoomCommand {
             try {
                 return RemotePort.find(room, name, from, peer().state().get(), notices::tell);
             } catch (CallException e) {
+                if (e.code().equals(TrustedMembers.AMBIGUOUS)) {
+                    throw new FatalException(ExitCode.USAGE, e.getMessage() + " (" + e.code() + ")", e);
+                }
                 if (Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) >= 0) {
                     throw new FatalException(ExitCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
                 }

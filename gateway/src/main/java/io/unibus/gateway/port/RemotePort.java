@@ -49,7 +49,7 @@ public final class RemotePort {
      * Finds a port in any form. The first search in a room takes a second.
      *
      * @param from the members that may get calls; empty for those that are remembered in the state directory
-     * @throws CallException {@code no-worker} when none of them offers it
+     * @throws CallException {@code no-worker} when none of them offers it; {@code server-ambiguous}
      */
     public static RemotePort find(
             BusRoom room, String name, List<Endpoint> from, Path stateDirectory, Consumer<String> log) {
@@ -69,7 +69,6 @@ public final class RemotePort {
         for (InstanceInfo instance : offering) {
             for (PortService form : forms) {
                 if (members.includes(instance) && form.isOfferedBy(instance)) {
-                    members.warnOfRivals(name).ifPresent(log);
                     return new RemotePort(room, form, members, instance, log);
                 }
             }

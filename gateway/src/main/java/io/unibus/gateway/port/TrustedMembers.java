@@ -1,5 +1,6 @@
 package io.unibus.gateway.port;
 
+import io.unibus.client.CallException;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.protocol.Endpoint;
@@ -13,12 +14,15 @@ import java.util.stream.Stream;
 
 /**
  * The members that may get the calls for a port or an MCP server. Any member may offer any name, so calls go only to those that the user
- * has named, or else to those that offered the name when this identity first used it. Once the owners have taken the right to serve it
- * from all of those, calls go to whoever has that right. Thread-safe.
+ * has named, or else to the one that offered the name when this identity first used it, or to several that the owners have chosen. Once
+ * the owners have taken the right to serve it from all of those, calls go to whoever has that right. Thread-safe.
  */
 public final class TrustedMembers {
     /** A member that changes its node is back within this time, since the pauses between its attempts last up to 3 s. */
     public static final Duration RECONNECT_TIME = Duration.ofSeconds(5);
+
+    /** The code of the error for a name that several members claim. */
+    public static final String AMBIGUOUS = "server-ambiguous";
 
     private final boolean areNamedByUser;
     private final FirstWorkers memory;
@@ -39,23 +43,40 @@ public final class TrustedMembers {
         this.members = List.copyOf(named);
     }
 
-    /** Chooses the members unless they are known. Returns false if the name is new and nobody offers it. */
+    /**
+     * Chooses the members unless they are known. Returns false if the name is new and nobody offers it.
+     *
+     * @throws CallException {@code server-ambiguous} if several members have offered a name that any member may offer
+     */
     public boolean choose(Supplier<List<InstanceInfo>> offering) {
         if (members.isEmpty()) {
-            List<Endpoint> first = memory.read();
+            List<Endpoint> known = memory.read();
+            List<Endpoint> first = known.isEmpty()
+                    ? offering.get().stream()
+                            .map(InstanceInfo::endpoint)
+                            .distinct()
+                            .toList()
+                    : known;
             if (first.isEmpty()) {
-                first = offering.get().stream()
-                        .map(InstanceInfo::endpoint)
-                        .distinct()
-                        .toList();
-                if (first.isEmpty()) {
-                    return false;
-                }
+                return false;
+            }
+            refuseRivals(first);
+            if (known.isEmpty()) {
                 memory.write(first);
             }
             members = first;
         }
         return true;
+    }
+
+    private void refuseRivals(List<Endpoint> first) {
+        if (first.size() > 1 && services.stream().anyMatch(rights.get().byDefault()::mayServe)) {
+            throw new CallException(
+                    AMBIGUOUS,
+                    "several members have offered this name, and each could get what you send: "
+                            + first.stream().map(Endpoint::nkey).collect(Collectors.joining(" and "))
+                            + ". Name those that you trust with --from; `unibus room members` shows who they are");
+        }
     }
 
     private boolean areReplaced() {
@@ -67,14 +88,6 @@ public final class TrustedMembers {
 
     public boolean includes(InstanceInfo instance) {
         return areReplaced() || members.contains(instance.endpoint());
-    }
-
-    /** Returns the warning that several members are trusted only because all of them offered a server at its first use. */
-    public Optional<String> warnOfRivals(String server) {
-        return Optional.of(server + " was first offered by "
-                        + members.stream().map(Endpoint::nkey).collect(Collectors.joining(" and "))
-                        + ". Each of them can get what you send: choose with --from")
-                .filter(text -> members.size() > 1 && !areNamedByUser && !areReplaced());
     }
 
     /** Returns a request that only these members can get. */

@@ -2,6 +2,7 @@ package io.unibus.gateway.port;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.Identity;
 import io.unibus.client.call.InstanceInfo;
@@ -35,6 +36,33 @@ final class TrustedMembersTest {
         assertThat(later.warnOfStrangers("db", List.of(bob))).isEmpty();
         assertThat(later.warnOfStrangers("db", List.of(carol)).orElseThrow())
                 .contains(carol.endpoint().nkey(), "offered it first");
+    }
+
+    @Test
+    void rivalsAreNeitherTrustedNorRemembered(@TempDir Path state) {
+        FirstWorkers memory = new FirstWorkers(state.resolve("db.txt"));
+        TrustedMembers members = new TrustedMembers(List.of(), memory, () -> RightsTable.UNLIMITED, List.of("tcp/db"));
+
+        assertThatThrownBy(() -> members.choose(() -> List.of(bob, carol)))
+                .hasFieldOrPropertyWithValue("code", "server-ambiguous")
+                .hasMessageContainingAll(bob.endpoint().nkey(), carol.endpoint().nkey(), "--from");
+        assertThat(memory.read()).isEmpty();
+
+        memory.write(List.of(bob.endpoint(), carol.endpoint()));
+        assertThatThrownBy(() -> members.choose(() -> List.of(bob)))
+                .hasFieldOrPropertyWithValue("code", "server-ambiguous");
+    }
+
+    @Test
+    void serversThatTheOwnersHaveChosenAreNoRivals(@TempDir Path state) {
+        MemberRights serves = MemberRights.parse("serve:tcp/db");
+        RightsTable rights =
+                new RightsTable(MemberRights.READ, Map.of(bob.endpoint(), serves, carol.endpoint(), serves));
+        TrustedMembers members = new TrustedMembers(
+                List.of(), new FirstWorkers(state.resolve("db.txt")), () -> rights, List.of("tcp/db"));
+
+        assertThat(members.choose(() -> List.of(bob, carol))).isTrue();
+        assertThat(members.request("db").workers()).containsExactlyInAnyOrder(bob.endpoint(), carol.endpoint());
     }
 
     @Test

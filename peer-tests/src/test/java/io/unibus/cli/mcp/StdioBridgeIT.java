@@ -403,6 +403,24 @@ final class StdioBridgeIT {
     }
 
     @Test
+    void nameThatTwoMembersOfferNeedsFrom() throws IOException {
+        expose();
+        awaitOfferAtAlice();
+        expose(scene.alice, offer(), McpPipes.server(transcript()));
+        Polling.everyMillis(10)
+                .await(
+                        "both offers",
+                        () -> scene.alice.present().stream()
+                                        .flatMap(instance -> instance.services().stream())
+                                        .filter(offered -> offered.name().equals(service.service()))
+                                        .count()
+                                == 2);
+
+        assertThat(refusal(scene.alice, List.of(), "server-ambiguous")).contains(alice().nkey(), "--from");
+        connect(HangLimit.DURATION, () -> remote(scene.alice, List.of(alice()))).ask(1, "ping");
+    }
+
+    @Test
     void clientsBeyondTheLimitOrNotAllowedAreToldWhy() throws IOException {
         expose(scene.bob, offer().concurrency(1).allow(alice()), McpPipes.server(transcript()));
         connect().ask(1, "ping");

@@ -93,10 +93,11 @@ final class HttpScene {
         return listen(alice, service, PINNED);
     }
 
-    HttpListener listen(BusRoom room, String service, HttpListener.Settings settings) throws IOException {
+    HttpListener listen(BusRoom room, String service, HttpListener.Settings settings, Endpoint... from)
+            throws IOException {
         await(() -> offers(room, service) > 0);
         RemotePort port =
-                RemotePort.find(room, service.substring(service.indexOf('/') + 1), List.of(), state, log::add);
+                RemotePort.find(room, service.substring(service.indexOf('/') + 1), List.of(from), state, log::add);
         return closeLater(HttpListener.start(LoopbackAddress.parse("127.0.0.1:0"), port, settings, log::add));
     }
 

@@ -8,6 +8,7 @@ import io.unibus.client.UnreachableException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.gateway.port.RemotePort;
+import io.unibus.protocol.Endpoint;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -42,7 +43,7 @@ final class PortRoutingIT {
         ServiceOffer offer = ServiceOffer.named("http/mixed");
         scene.expose(scene.bob, offer, HttpScene.url(server));
         scene.expose(scene.carol, offer.allow(scene.endpoint("Bob")), HttpScene.url(scene.server()));
-        HttpListener listener = balanced(offer, 2);
+        HttpListener listener = balanced(offer, 2, scene.endpoint("Bob"), scene.endpoint("Carol"));
 
         // The first request stays open, so the other instance has fewer.
         scene.connect(listener).request("GET /");
@@ -130,11 +131,12 @@ final class PortRoutingIT {
                 .contains(" 503 ", "is now offered as a2a/agent", "restart `unibus port connect`");
     }
 
-    private static HttpListener balanced(ServiceOffer offer, int instances) throws IOException {
+    private static HttpListener balanced(ServiceOffer offer, int instances, Endpoint... from) throws IOException {
         HttpScene.await(() -> HttpScene.offers(scene.alice, offer.name()) == instances);
         return scene.listen(
                 scene.alice,
                 offer.name(),
-                new HttpListener.Settings(Optional.empty(), true, HttpListener.Limits.DEFAULT));
+                new HttpListener.Settings(Optional.empty(), true, HttpListener.Limits.DEFAULT),
+                from);
     }
 }
