@@ -93,6 +93,19 @@ class ModelTest(FakeTest):
         self.assertEqual(self.job.reports[-2:], ["model 1 was delayed by StatusError 429", ""])
 
     @asynchronous
+    async def test_throttling_of_bedrock_is_waited_out(self) -> None:
+        async def model(say: Say) -> None:
+            if responses:
+                error = Exception()
+                vars(error)["response"] = responses.pop()
+                raise error
+            await say("Done.")
+
+        responses = [{"ResponseMetadata": {"HTTPStatusCode": 429}}, {"Error": {"Code": "throttlingException"}}]
+        with self.assertLogs("unibus"):
+            self.assertEqual((await self.job.run(asking(model))).text, "Done.")
+
+    @asynchronous
     async def test_patience_ends_and_other_errors_get_none(self) -> None:
         with self.assertLogs("unibus") as logs, self.fails("model-unavailable", "(StatusError 503)"):
             await self.job.run(asking(mock.AsyncMock(side_effect=StatusError(503))))
@@ -302,11 +315,11 @@ class ToolTest(FakeTest):
         self.assertLess(len((await FakeJob("again", conversation=conversation).run(agent(echo, recall=8 << 20))).text), 1000)
 
     @asynchronous
-    async def test_result_that_cannot_be_stored_does_not_look_like_a_failure(self) -> None:
-        self.job.answer("pay", "Approve")
-        with self.assertLogs("unibus"):
-            result = await self.job.run(using(object, lambda: "x" * (17 << 20), pay))
-        self.assertEqual(result.text.count("The tool was completed, but its result is lost"), 2)
+    async def test_result_that_cannot_be_stored_fails_the_job_and_its_call_is_completed(self) -> None:
+        for tool, code in (object, "invalid-value"), (lambda: "x" * (17 << 20), "too-large"):
+            with self.assertLogs("unibus"), self.fails(code):
+                await FakeJob("Go", conversation=self.anna).run(using(tool))
+        self.assertEqual(await self.states(), ["done"] * 2)
 
     @asynchronous
     async def test_tool_that_swallows_the_error_of_its_approval_is_not_completed(self) -> None:
@@ -316,18 +329,21 @@ class ToolTest(FakeTest):
 
         with self.assertRaises(AssertionError):  # the question fails, since it has no answer
             await self.job.run(using(polite))
-        self.assertEqual(self.job.steps, {})
+        self.assertEqual(list(self.job.steps), ["polite 44136fa355b3 1 terms"])
         self.job.answer("polite", "Decline")
         await self.job.run(using(polite))
         self.assertEqual(await self.states(), ["failed"])
 
     @asynchronous
-    async def test_replay_that_skips_an_approval_is_reported(self) -> None:
-        with self.assertRaisesRegex(AssertionError, "the answer to"):
-            await self.job.run(using(lambda: approve("Pay?")))
-        with self.assertLogs("unibus") as logs:
-            await self.job.run(using(lambda: "Paid."))
-        self.assertIn("without the approval", "".join(logs.output))
+    async def test_replay_that_skips_an_open_approval_waits_for_it(self) -> None:
+        for answer, result in ("Approve", "Paid."), ("Decline", "Error: Declined."):
+            job, unasked = FakeJob("Go"), mock.Mock(return_value="Paid.", __name__="pay")
+            for tool in pay, unasked:
+                with self.assertRaisesRegex(AssertionError, "the answer to"):
+                    await job.run(using(tool))
+            unasked.assert_not_called()
+            job.answer("pay", answer)
+            self.assertEqual(((await job.run(using(unasked))).text, unasked.call_count), (result, answer == "Approve"))
 
     @asynchronous
     async def test_missing_answer_fails_the_test_and_names_the_tool(self) -> None:
@@ -369,6 +385,54 @@ class InnerAgentTest(FakeTest):
 
 
 class ApprovalTest(FakeTest):
+    @asynchronous
+    async def test_declined_call_has_no_effect_although_its_replay_would_not_ask(self) -> None:
+        async def refund() -> None:
+            await current_turn().job.step(f"read {idempotency_key()}", int)
+            for text in "Refund?", "Really?":
+                if text not in [each.text for each in job.asked]:
+                    await approve(text, timeout=60)
+            paid.append(480)
+
+        for answers, result in (
+            (["Decline"], "Error: Declined."),
+            (["Approve", "Decline"], "Error: Declined."),
+            ([], "Error: Nobody has approved it in time."),
+            (["Approve"], "Error: Nobody has approved it in time."),
+            (["Approve", "Approve"], "None"),
+        ):
+            paid, job = [], FakeJob("Go")
+            job.answer("pay", "Approve")
+            for answer in answers:
+                job.answer("refund", answer)
+            with self.subTest(answers):
+                self.assertEqual(((await job.run(using(refund, pay))).text, len(paid)), (f"{result} | Paid.", result == "None"))
+
+    @asynchronous
+    async def test_steps_of_a_declined_call_keep_their_names(self) -> None:
+        async def refund(amount: int) -> object:
+            stored = await current_turn().job.step("amount", lambda: amount)
+            await approve(f"Refund {stored}?")
+            return stored
+
+        async def reply(turn: Turn) -> None:
+            results = [await turn.tool("refund", str(each), functools.partial(refund, each)) for each in (480, 48)]
+            await turn.model(lambda say: say(str(results)))
+
+        self.job.answer("refund", "Decline")
+        self.job.answer("refund", "Approve")
+        self.assertEqual((await self.job.run(agent(reply))).text, "['Error: Declined.', 48]")
+
+    @asynchronous
+    async def test_approval_counts_only_for_its_text(self) -> None:
+        async def refund() -> None:
+            await approve(f"Refund {48 * 100 ** len(self.job.asked)}?")
+
+        for _ in range(3):
+            self.job.answer("refund", "Approve")
+        with self.fails("question-changed"):
+            await self.job.run(using(refund))
+
     @asynchronous
     async def test_thread_waits_for_the_answer_in_each_way(self) -> None:
         loop = asyncio.get_running_loop()
@@ -448,6 +512,7 @@ class MemoryTest(FakeTest):
     async def test_only_the_default_recall_keeps_the_beginning_of_a_full_history(self) -> None:
         async def reply(turn: Turn) -> list[str]:
             beginnings.update(message[:2] for message in turn.history[:1])
+            await turn.model(lambda say: say("Yes."))
             return [turn.prompt.ljust(10_000)]
 
         for options, expected in ({}, 4), ({"recall": 200_000}, 21):
@@ -480,7 +545,9 @@ class MemoryTest(FakeTest):
     async def test_swallowed_wait_does_not_finish_the_turn(self) -> None:
         async def reply(turn: Turn) -> list[str]:
             with contextlib.suppress(unibus.JobSleep):
-                return [await turn.tool("pay", "{}", pay)]
+                paid = await turn.tool("pay", "{}", pay)
+                await turn.model(lambda say: say(paid))
+                return [paid]
             return ["Swallowed."]
 
         self.job.answer("pay", "Approve")
@@ -497,9 +564,9 @@ class MemoryTest(FakeTest):
     async def test_mistakes_are_named(self) -> None:
         with self.fails("invalid-value", "list of JSON values, not a str"):
             await self.job.run(agent(mock.AsyncMock(return_value="Hello")))
-        with self.assertLogs("unibus") as logs:
-            await FakeJob("Go").run(asking(mock.AsyncMock(return_value=None)))
-        self.assertIn("say()", logs.output[0])
+        for silent in asking, agent:
+            with self.fails("empty-answer", "say()"):
+                await FakeJob("Go").run(silent(mock.AsyncMock(return_value=None)))
         self.assertRaisesRegex(RuntimeError, "only inside a tool", idempotency_key)
         self.assertRaisesRegex(ValueError, "recall", functools.partial(agent, echo, recall=1 << 30))
 

@@ -1,14 +1,18 @@
 """Tests what the module for LangChain supports and refuses, with the fakes."""
 
+import asyncio
 import contextlib
+import operator
 import time
 import unittest
 from collections.abc import AsyncIterator
-from typing import Any
+from datetime import date
+from typing import Annotated, Any
 
 import unibus
 from langchain.agents import create_agent
 from langchain.agents.middleware import (
+    AgentState,
     ExtendedModelResponse,
     HumanInTheLoopMiddleware,
     LLMToolSelectorMiddleware,
@@ -18,23 +22,30 @@ from langchain.agents.middleware import (
     PIIMiddleware,
     SummarizationMiddleware,
     TodoListMiddleware,
+    ToolCallLimitMiddleware,
+    ToolCallRequest,
     ToolRetryMiddleware,
     after_agent,
+    after_model,
+    before_model,
     wrap_model_call,
     wrap_tool_call,
 )
 from langchain.tools import ToolRuntime
 from langchain_core.callbacks import BaseCallbackHandler
+from langchain_core.documents import Document
 from langchain_core.language_models import BaseChatModel, GenericFakeChatModel
-from langchain_core.messages import AIMessage, AIMessageChunk
+from langchain_core.messages import AIMessage, AIMessageChunk, RemoveMessage, ToolMessage
 from langchain_core.output_parsers import JsonOutputParser
 from langchain_core.outputs import ChatGenerationChunk
 from langchain_core.runnables import RunnableConfig
 from langchain_core.tools import StructuredTool, ToolException, tool
+from langgraph.channels import UntrackedValue
 from langgraph.checkpoint.memory import InMemorySaver
+from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.types import Command, Send, interrupt
 from pydantic import BaseModel, field_validator
-from unibus.agents import agent, approve, current_turn, idempotency_key
+from unibus.agents import Turn, agent, approve, current_turn, idempotency_key
 from unibus.agents.langchain import Durable, replies
 from unibus.testing import FakeConversation, FakeJob
 
@@ -136,10 +147,26 @@ class SupportTest(unittest.IsolatedAsyncioTestCase):
         (turn,) = await anna.turns()
         self.assertEqual([call.state for call in turn.calls], ["failed", "failed"])
 
-    async def test_model_gets_the_text_of_an_error_only_if_langchain_alone_would_send_it(self) -> None:
+    async def test_exception_of_a_tool_ends_the_turn_and_only_the_log_has_its_text(self) -> None:
         def connect() -> str:
             """Fails with a password."""
             raise ConnectionError("hunter2")
+
+        async def billing() -> object:
+            """Asks another agent."""
+            return await create_agent(model(calling("connect")), [connect], middleware=[Durable()]).ainvoke({"messages": ["Go"]})
+
+        for name in "connect", "billing":
+            job = FakeJob("Go")
+            with self.assertLogs("unibus") as logs, self.assertRaisesRegex(unibus.PermanentError, "ConnectionError.*tool-failed") as raised:
+                await job.run(handler(model(calling(name)), connect, billing))
+            self.assertIn("hunter2", logs.output[0])
+            self.assertNotIn("hunter2", f"{raised.exception} {job.steps}")
+
+    async def test_model_gets_the_text_of_an_error_only_if_langchain_alone_would_send_it(self) -> None:
+        def connect() -> str:
+            """Fails with a text for the model."""
+            raise unibus.PermanentError("Closed.")
 
         def find() -> str:
             """Fails for the model."""
@@ -151,23 +178,42 @@ class SupportTest(unittest.IsolatedAsyncioTestCase):
 
         handled = StructuredTool.from_function(find, handle_tool_error=True)
         anna = FakeConversation()
-        with self.assertLogs("unibus") as logs:
+        with self.assertNoLogs():
             await FakeJob("Go", conversation=anna).run(handler(model(calling("connect", "find", "count"), "No."), connect, handled, count))
         (turn,) = await anna.turns()
         told = [each["data"]["content"] for each in turn.messages[2:5]]
-        self.assertEqual(told[:2], ["Error: ConnectionError", "No such order."])
+        self.assertEqual(told[:2], ["Error: Closed.", "No such order."])
         self.assertIn("order: Field required", told[2])
-        self.assertIn("hunter2", logs.output[0])
 
-    async def test_content_outlives_an_artifact_that_cannot_be_stored(self) -> None:
-        @tool(response_format="content_and_artifact", return_direct=True)
-        def draw() -> tuple[str, bytes]:
+    async def test_artifact_is_whole_in_a_replay_or_is_refused(self) -> None:
+        @tool(response_format="content_and_artifact")
+        def draw() -> tuple[str, object]:
             """Makes a picture."""
-            return "Sales have doubled.", b"PNG"
+            return "Sales have doubled.", artifact
 
-        with self.assertLogs("unibus"):
-            result = await FakeJob("Go").run(handler(model(calling("draw")), draw))
-        self.assertEqual(result.text, "Sales have doubled.")
+        @after_agent
+        def check(state: Any, runtime: object) -> None:
+            self.assertEqual(state["messages"][2].artifact, artifact)
+
+        artifact: object = [bytes(1 << 20), Document("Sales", metadata={"days": {1: (date(2030, 1, 2),)}})]
+        await FakeJob("Go").run(handler(model(calling("draw"), calling("nap"), "Done."), draw, nap, after=(check,)))
+        artifact = object()
+        with self.assertRaisesRegex(unibus.PermanentError, "artifact.*agent-unsupported"):
+            await FakeJob("Go").run(handler(model(calling("draw")), draw))
+
+    async def test_list_that_a_newer_langgraph_lets_a_tool_return_is_replayed(self) -> None:
+        async def work(_: object) -> object:
+            return left.pop()
+
+        async def reply(turn: Turn) -> None:
+            request = ToolCallRequest({"name": "count", "args": {}, "id": "c"}, None, {"messages": []}, None)
+            self.assertEqual(await Durable().awrap_tool_call(request, work), result)
+            await nap()
+            await turn.model(lambda say: say("Done."))
+
+        result = [Command(update={"count": 1}, goto=Send("model", {})), ToolMessage("One.", tool_call_id="c")]
+        left = [result]
+        await FakeJob("Go").run(agent(reply))
 
     async def test_model_inside_a_tool_is_not_shown(self) -> None:
         async def think() -> str:
@@ -186,11 +232,7 @@ class SupportTest(unittest.IsolatedAsyncioTestCase):
 
     async def test_answer_of_a_fallback_is_replayed(self) -> None:
         fallback = ModelFallbackMiddleware(model(calling("nap"), "Done."))
-        self.assertEqual((await FakeJob("Go").run(handler(model(), nap, before=(fallback,)))).text, "Done.")
-
-    async def test_error_that_a_middleware_words_is_no_answer(self) -> None:
-        with self.assertRaises(RuntimeError):
-            await FakeJob("Go").run(handler(model(), before=(ModelRetryMiddleware(max_retries=0),)))
+        self.assertEqual((await FakeJob("Go").run(handler(model(), nap, after=(fallback,)))).text, "Done.")
 
     async def test_callbacks_of_the_graph_stay(self) -> None:
         class Tracer(BaseCallbackHandler):
@@ -241,17 +283,25 @@ class MiddlewareTest(unittest.IsolatedAsyncioTestCase):
             told = await job.run(handler(model(calling("pay")), tool(pay, return_direct=True), after=after))
             self.assertEqual((told.text, len(job.asked), len(set(keys))), (result, len(answers), result == "1.0"))
 
-    async def test_tool_that_asks_the_same_again_gets_a_new_answer(self) -> None:
+    async def test_decline_is_final_for_a_tool_that_asks_again_and_for_its_retry(self) -> None:
         async def insist() -> str:
             """Asks twice."""
             with contextlib.suppress(unibus.PermanentError):
                 await approve("Pay?")
             return (await approve("Pay?")).text
 
-        job = FakeJob("Go")
-        job.answer("insist", "Decline")
-        job.answer("insist", "Approve")
-        self.assertEqual((await job.run(handler(model(calling("insist")), tool(insist, return_direct=True)))).text, "Approve")
+        async def forget() -> str:
+            """Asks only once."""
+            if not job.asked:
+                await approve("Pay?")
+            return "Paid."
+
+        for each in insist, forget:
+            job, retry = FakeJob("Go"), ToolRetryMiddleware(initial_delay=0)
+            job.answer(each.__name__, "Decline")
+            job.answer(each.__name__, "Approve")
+            told = await job.run(handler(model(calling(each.__name__)), tool(each, return_direct=True), after=(retry,)))
+            self.assertEqual((told.text, len(job.asked)), ("Error: Declined.", 1))
 
     async def test_approval_of_a_middleware_does_not_stand_for_that_of_the_tool(self) -> None:
         async def pay() -> str:
@@ -278,30 +328,83 @@ class MiddlewareTest(unittest.IsolatedAsyncioTestCase):
         guarded = Guarded.from_function(lambda: "Paid.", name="pay", description="Pays.", return_direct=True)
         self.assertEqual((await FakeJob("Go").run(handler(model(calling("pay")), guarded))).text, "Over the limit.")
 
-    def test_last_place_names_the_middleware_that_it_blinds(self) -> None:
-        with self.assertLogs("unibus") as logs:
-            handler(model(), nap, before=(ModelFallbackMiddleware(model()), TodoListMiddleware(), ToolRetryMiddleware()))
-        self.assertRegex(" ".join(sorted(logs.output)), "ModelFallbackMiddleware stands before.*open turns end.*ToolRetryMiddleware stands")
-        with self.assertNoLogs():
-            handler(model(), nap, after=(ModelFallbackMiddleware(model()), ToolRetryMiddleware()))
+    async def test_update_of_a_wrapper_outlasts_a_replay(self) -> None:
+        class State(AgentState):
+            calls: Annotated[int, operator.add]
 
-    async def test_middleware_that_is_not_async_is_named_and_is_no_success(self) -> None:
-        @wrap_tool_call
-        def blocking(request: Any, handler: Any) -> Any:
-            return handler(request)
+        @wrap_model_call(state_schema=State)
+        async def count(request: Any, handler: Any) -> Any:
+            seen.append(request.state["calls"])
+            return ExtendedModelResponse(await handler(request), Command(update={"calls": 1}))
 
-        with self.assertLogs("unibus") as logs, self.assertRaisesRegex(unibus.PermanentError, "not async"):
-            await FakeJob("Go").run(handler(model(calling("nap"), "Done."), nap, after=(blocking,)))
-        self.assertIn("each call fails in blocking", logs.output[0])
+        seen: list[int] = []
+        await FakeJob("Go").run(handler(model(calling("nap"), "Done."), nap, after=(count,)))
+        self.assertEqual(seen, [0, 1])
 
-    async def test_update_that_a_replay_would_lose_is_reported(self) -> None:
+
+class NodeTest(unittest.IsolatedAsyncioTestCase):
+    async def test_hook_runs_once_and_a_replay_has_its_changes(self) -> None:
+        @before_model
+        def mask(state: Any, runtime: object) -> Any:
+            runs.append(len(messages := state["messages"]))
+            if len(runs) == 1:
+                messages[0].content = "My card is ****"
+                return {"messages": [("user", "Hurry"), ("user", "Please")]}
+            return {"messages": [RemoveMessage(messages[1].id)]} if len(runs) == 2 else None
+
         @wrap_model_call
-        async def update(request: Any, handler: Any) -> Any:
-            return ExtendedModelResponse(await handler(request), Command(update={"messages": []}))
+        async def spy(request: Any, handler: Any) -> Any:
+            sent[:] = [each.text for each in request.messages if each.type == "human"]
+            return await handler(request)
 
-        with self.assertLogs("unibus") as logs:
-            await FakeJob("Go").run(handler(model("Done."), after=(update,)))
-        self.assertIn("put it before Durable()", logs.output[0])
+        async def doze() -> None:
+            """Sleeps again."""
+            await current_turn().job.sleep("doze", 60)
+
+        runs, sent = [], []
+        await FakeJob("My card is 4111").run(handler(model(calling("nap"), calling("doze"), "Done."), nap, doze, after=(mask, spy)))
+        self.assertEqual((runs, sent), ([1, 5, 6], ["My card is ****", "Please"]))
+
+    async def test_nodes_run_once_also_side_by_side_and_around_an_agent(self) -> None:
+        class State(MessagesState):
+            days: Annotated[list[date], operator.add]
+
+        async def first(state: State) -> Any:
+            effects.append("first")
+            return await front.ainvoke(state)
+
+        def book(day: int) -> Any:
+            effects.append(f"book {day}")
+            return {"days": [date(2030, 1, day)]}
+
+        def fan(state: State) -> Command:
+            return Command(goto=[Send("book", 1), Send("book", 2)])
+
+        def last(state: State) -> None:
+            effects.append(str([each.day for each in state["days"]]))
+
+        effects: list[str] = []
+        front = create_agent(model("Hello."), middleware=[Durable()])
+        back = create_agent(model(calling("nap"), "Done."), [nap], middleware=[Durable()])
+        graph = StateGraph(State).add_sequence([first, fan]).add_sequence([book, ("back", back), last]).add_edge(START, "first")
+        job = FakeJob("Go")
+        self.assertEqual((await job.run(agent(replies(graph.compile())))).text, "Done.")
+        self.assertEqual(
+            (sorted(effects), [part.text for part in job.emitted]), (["[1, 2]", "book 1", "book 2", "first"], ["Hello.", "Done."])
+        )
+
+    async def test_handoff_leaves_a_node_that_awaits_its_agent(self) -> None:
+        def transfer() -> Command:
+            """Hands over."""
+            return Command(goto="back", update={"messages": [ToolMessage("Gone.", tool_call_id="transfer")]}, graph=Command.PARENT)
+
+        async def first(state: MessagesState) -> Any:
+            return await front.ainvoke(state)
+
+        front = create_agent(model(calling("transfer")), [transfer], middleware=[Durable()])
+        back = create_agent(model(calling("nap"), "Done."), [nap], middleware=[Durable()])
+        graph = StateGraph(MessagesState).add_node(first).add_node("back", back).add_edge(START, "first").compile()
+        self.assertEqual((await FakeJob("Go").run(agent(replies(graph)))).text, "Done.")
 
 
 class MessageTest(unittest.IsolatedAsyncioTestCase):
@@ -312,21 +415,17 @@ class MessageTest(unittest.IsolatedAsyncioTestCase):
         with self.assertRaisesRegex(unibus.PermanentError, "model-refused"):
             await FakeJob("Go").run(handler(acting([{"prompt_feedback": {"block_reason": "SAFETY"}}])))
 
-    async def test_model_that_refuses_a_file_gets_a_note_also_behind_a_retry(self) -> None:
+    async def test_refused_file_fails_its_turn_also_behind_a_retry(self) -> None:
         blind = ActingModel(act=lambda messages: [messages[-1].text or Refusal(), STOP])
         for after in (), (ModelRetryMiddleware(max_retries=0),):
-            with self.assertLogs("unibus"):
-                result = await FakeJob(unibus.Content(b"PNG", "image/png")).run(handler(blind, after=after))
-            self.assertIn("the model has refused it", result.text)
+            with self.assertRaisesRegex(unibus.PermanentError, "model-refused"):
+                await FakeJob(unibus.Content(b"PNG", "image/png")).run(handler(blind, after=after))
 
     async def test_refused_file_of_the_history_hides_no_new_one(self) -> None:
         choosy = ActingModel(act=lambda messages: [Refusal() if "heic" in str(messages) else f"{'image/png' in str(messages)}", STOP])
         anna = FakeConversation()
-        with self.assertLogs("unibus"):
-            results = [
-                await FakeJob(unibus.Content(b".", type), conversation=anna).run(handler(choosy)) for type in ("image/heic", "image/png")
-            ]
-        self.assertEqual([each.text for each in results], ["False", "True"])
+        await FakeJob(unibus.Content(b".", "image/heic"), conversation=anna).run(handler(model("A lamp.")))
+        self.assertEqual((await FakeJob(unibus.Content(b".", "image/png"), conversation=anna).run(handler(choosy))).text, "True")
 
     async def test_large_result_or_file_leaves_the_history_whole(self) -> None:
         def read() -> str:
@@ -365,7 +464,7 @@ class MessageTest(unittest.IsolatedAsyncioTestCase):
         calls = AIMessage("", tool_calls=[{"name": "pay", "args": {"order": n}, "id": str(n)} for n in range(40)])
         self.assertEqual(((await job.run(handler(model(calls, "Done."), pay))).text, len(job.asked)), ("Done.", 40))
 
-    async def test_inner_agent_keeps_its_calls_although_its_input_changes(self) -> None:
+    async def test_inner_agent_whose_input_changes_is_not_guessed(self) -> None:
         async def pay() -> str:
             """Asks."""
             return (await approve("Pay?")).text
@@ -376,10 +475,23 @@ class MessageTest(unittest.IsolatedAsyncioTestCase):
 
         inner, job = create_agent(model(calling("pay"), "Paid."), [pay], middleware=[Durable()]), FakeJob("Go")
         job.answer("pay", "Approve")
-        with self.assertLogs("unibus"):
-            self.assertEqual((await job.run(handler(model(calling("billing")), tool(billing, return_direct=True)))).text, "Paid.")
+        with self.assertRaisesRegex(unibus.CallError, "replay-diverged"):
+            await job.run(handler(model(calling("billing")), tool(billing, return_direct=True)))
+        self.assertEqual(len(job.asked), 1)
 
-    async def test_inner_agents_are_told_apart_by_instructions_and_a_new_one_takes_no_stored_calls(self) -> None:
+    async def test_failed_inner_agent_stays_failed_after_its_fallback(self) -> None:
+        async def book() -> str:
+            """Asks a second agent if the first fails."""
+            try:
+                return (await north.ainvoke({"messages": ["North"]}))["messages"][-1].text
+            except Refusal:
+                return (await south.ainvoke({"messages": ["South"]}))["messages"][-1].text
+
+        north = create_agent(acting([Refusal()], ["North.", STOP]), middleware=[Durable()])
+        south = create_agent(model(calling("nap"), "South."), [nap], middleware=[Durable()])
+        self.assertEqual((await FakeJob("Go").run(handler(model(calling("book")), tool(book, return_direct=True)))).text, "South.")
+
+    async def test_inner_agents_are_told_apart_by_instructions(self) -> None:
         async def pay(runtime: ToolRuntime) -> str:
             """Asks."""
             await approve("Pay?")
@@ -387,18 +499,17 @@ class MessageTest(unittest.IsolatedAsyncioTestCase):
             return "Paid."
 
         async def billing() -> str:
-            """Runs an agent for each open claim."""
-            for claim in [each for each in "abc" if each not in paid][:2]:
-                await inner[claim].ainvoke({"messages": ["Pay"]}, context=claim)
+            """Runs an agent for each claim, in an order that changes."""
+            claims.reverse()
+            await asyncio.gather(*(inner[claim].ainvoke({"messages": ["Pay"]}, context=claim) for claim in claims))
             return "Done."
 
         inner = {claim: create_agent(model(calling("pay"), ""), [pay], system_prompt=claim, middleware=[Durable()]) for claim in "abc"}
-        paid, job = [], FakeJob("Go")
+        paid, claims, job = [], list("abc"), FakeJob("Go")
         for _ in "abc":
             job.answer("pay", "Approve")
-        with self.assertLogs("unibus"):
-            await job.run(handler(model(calling("billing")), tool(billing, return_direct=True)))
-        self.assertEqual(paid, ["a", "b", "c"])
+        await job.run(handler(model(calling("billing")), tool(billing, return_direct=True)))
+        self.assertEqual(sorted(paid), ["a", "b", "c"])
 
 
 class RefusalTest(unittest.IsolatedAsyncioTestCase):
@@ -417,19 +528,72 @@ class RefusalTest(unittest.IsolatedAsyncioTestCase):
         with self.refuses("interrupt_before"):
             handler(model(), nap, interrupt_before=["tools"])
 
+    def test_wrapper_must_be_async_and_stand_after_durable(self) -> None:
+        @wrap_tool_call
+        def blocking(request: Any, handler: Any) -> Any:
+            return handler(request)
+
+        for each in ModelFallbackMiddleware(model()), ModelRetryMiddleware(), ToolRetryMiddleware(), blocking:
+            with self.refuses(f"{each.name} before Durable.*open turns end"):
+                handler(model(), nap, before=(each,))
+        with self.refuses("blocking, which is not async"):
+            handler(model(), nap, after=(blocking,))
+        handler(model(), nap, before=(TodoListMiddleware(),))
+
+    async def test_conversation_refuses_state_that_it_would_lose(self) -> None:
+        class Lasting(AgentState):
+            blocked: bool
+
+        class Passing(AgentState):
+            blocked: Annotated[bool, UntrackedValue]
+
+        with self.refuses("thread_limit"):
+            await FakeJob("Go", conversation=FakeConversation()).run(handler(model(), after=(ToolCallLimitMiddleware(thread_limit=1),)))
+        with self.refuses("blocked"):
+            await FakeJob("Go", conversation=FakeConversation()).run(handler(model(), state_schema=Lasting))
+        await FakeJob("Go", conversation=FakeConversation()).run(handler(model("Done."), state_schema=Passing))
+        await FakeJob("Go").run(handler(model("Done."), state_schema=Lasting))
+
+    async def test_question_is_refused_after_work_that_a_replay_would_repeat(self) -> None:
+        async def pay() -> None:
+            """Asks."""
+            await approve("Pay?")
+
+        async def billing() -> object:
+            """Asks another agent."""
+            return await inner.ainvoke({"messages": ["Pay"]})
+
+        @after_model
+        def bill(state: Any, runtime: object) -> None:
+            pass
+
+        for middleware, what in ([], "a call of a model"), ([Durable(), bill], "bill.after_model"):
+            inner = create_agent(model(calling("pay")), [pay], middleware=middleware)
+            with self.refuses(what):
+                await FakeJob("Go").run(handler(model(calling("billing")), billing))
+
+    async def test_edge_may_not_call_a_model(self) -> None:
+        async def route(state: MessagesState) -> str:
+            return (await model("support").ainvoke("Where?")).text
+
+        graph = StateGraph(MessagesState).add_node("support", create_agent(model(), middleware=[Durable()]))
+        with self.refuses("a model outside a step"):
+            await FakeJob("Go").run(agent(replies(graph.add_conditional_edges(START, route).compile())))
+
     async def test_other_features_fail_the_job(self) -> None:
         async def pause() -> str:
             """Interrupts."""
             return interrupt("May I?")
 
-        async def jump() -> Command:
-            """Changes the graph's path."""
-            return Command(update={"messages": [{"role": "tool", "content": "", "tool_call_id": "jump"}]}, goto=Send("model", {}))
+        @wrap_model_call
+        async def mask(request: Any, handler: Any) -> Any:
+            await handler(request)
+            return AIMessage("****")
 
         with self.refuses("interrupt"):
             await FakeJob("Go").run(handler(model(calling("pause")), pause))
-        with self.refuses("Command"):
-            await FakeJob("Go").run(handler(model(calling("jump")), jump))
+        with self.refuses("replaces the streamed text"):
+            await FakeJob("Go").run(handler(acting(["4111", STOP]), after=(mask,)))
         with self.refuses("rewrites"):
             await FakeJob("Go").run(handler(model("Ask bob@example.com"), before=(PIIMiddleware("email", apply_to_output=True),)))
 

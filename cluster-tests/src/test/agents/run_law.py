@@ -62,7 +62,7 @@ class Talk:
             try:
                 self.results.append((await job.result()).text)
             except unibus.CallError as error:
-                self.results.append(f"{error.code}: {error.message}")
+                self.results.append(error.code if "fails" in self.row else f"{error.code}: {error.message}")
 
     def lines(self, mode: str) -> list[str]:
         path = Path(f"{self.number}.{mode}")

@@ -3,6 +3,7 @@
 import asyncio
 from collections.abc import Awaitable, Callable
 
+import unibus
 from actors import Customer, expect, expect_in
 from scripted_model import Call, Reply
 
@@ -66,8 +67,16 @@ async def amount_may_have_cents(anna: Customer) -> None:
 
 
 @trial
-async def error_of_a_tool_goes_to_the_model(anna: Customer) -> None:
+async def error_of_a_tool_goes_to_the_model_unless_it_ends_the_framework(anna: Customer) -> None:
     anna.plan_fault("reset")
+    if anna.worker.command[-1] == "with_langchain.py":
+        try:
+            ending = await anna.result(await anna.send(calling(anna.lookup()), DONE))
+        except unibus.CallError as error:
+            ending = f"{error.code}: {error.message}"
+        expect_in("tool-failed: the tool 'lookup' has raised ConnectionResetError: see", ending)
+        expect((anna.effects(), len(anna.script.requests)), ([], 1))
+        return
     await anna.talk(calling(anna.lookup()), calling(anna.lookup()), calling(anna.refund()), DONE)
     expect(anna.effects(), ["lookup", "refund 48"])
     is_ai_sdk = anna.worker.command[-1] == "with-ai-sdk.ts"  # which alone gives the model the text too

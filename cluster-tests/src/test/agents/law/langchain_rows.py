@@ -121,7 +121,7 @@ class Row:
 
 
 def row(title: str, **facts: object) -> Callable[[Any], None]:
-    """`says` is a pattern for its warning or refusal, and `questions` their number if that is not 1."""
+    """`says` is a pattern for its refusal, `fails` the code with which it ends, and `questions` their number if that is not 1."""
     return lambda build: ROWS.update({title: (build, facts)})
 
 
@@ -166,7 +166,7 @@ simple("`run_limit`", lambda r: mw.ModelCallLimitMiddleware(run_limit=2))
 simple("`thread_limit`", lambda r: mw.ToolCallLimitMiddleware(thread_limit=5), says="thread_limit of ToolCallLimitMiddleware")
 
 
-@row("an error of a tool", says="the tool 'use' .* has failed", logs="^(Traceback|  |ZeroDivisionError)")
+@row("an error of a tool", questions=0, only_first=True, fails="tool-failed", logs="^(Traceback|  |ZeroDivisionError)|the tool 'use' ")
 def _(r: Row) -> Any:
     return r.using(lambda: 1 / 0)
 
@@ -219,7 +219,7 @@ def _(r: Row) -> Any:
     return r.delegating(billing)
 
 
-@row("a sub-agent that asks and is not durable", says="the tool 'billing' .* asks after it has called a model outside a step")
+@row("a sub-agent that asks and is not durable", says="an approval in the tool 'billing' after a call of a model")
 def _(r: Row) -> Any:
     inner = create_agent(r.model(PAY, DONE), r.tools())
 
@@ -259,7 +259,7 @@ def _(r: Row) -> Any:
     return r.agent(r.model(LOOK, PAY, DONE, callbacks=[Counter()]))
 
 
-@row("token usage in a hook of each step", says="the hook count.after_model again")
+@row("token usage in a hook of each step")
 def _(r: Row) -> Any:
     @mw.after_model
     def count(state: Any, runtime: Any) -> None:
@@ -268,7 +268,7 @@ def _(r: Row) -> Any:
     return r.agent(r.model(PAY, DONE), middleware=(count,))
 
 
-@row("a model that a hook or a node calls", says="the node 'classify' calls a model outside a step", logs="runs the nodes ..classify")
+@row("a model that a hook or a node calls")
 def _(r: Row) -> Any:
     async def classify(state: MessagesState) -> None:
         await r.model(DONE).ainvoke("Classify")
@@ -318,7 +318,7 @@ def _(r: Row) -> Any:
     )
 
 
-@row("other state of the graph", says="the state 'name' lasts only one turn")
+@row("other state of the graph", says="the state ..name.. in a conversation")
 def _(r: Row) -> Any:
     class State(mw.AgentState):
         name: str
@@ -356,9 +356,11 @@ async def results_alone(number: str, graph: Any, facts: dict[str, Any]) -> list[
     first = [kind | {"base64": data, "mime_type": type}] if data else "Refund 17, anna@example.com"
     for message in [first] if facts.get("only_first") else [first, "Thanks"]:
         config, modes = {"configurable": {"thread_id": f"anna{number}"}}, ["messages", "values"]
-        state = [
-            each async for mode, each in graph.astream(ask(message), config, context=Context("Anna"), stream_mode=modes) if mode == "values"
-        ][-1]
+        parts = graph.astream(ask(message), config, context=Context("Anna"), stream_mode=modes)
+        try:
+            state = [each async for mode, each in parts if mode == "values"][-1]
+        except ZeroDivisionError:
+            return [facts["fails"]]
         results.append(state["structured_response"].model_dump_json() if "structured_response" in state else state["messages"][-1].text)
     return results
 

@@ -12,10 +12,11 @@ from .. import _wire
 from .._attempts import IncomingJob, JobHandler
 from .._conversations import turn_info
 from .._data import Content
+from .._errors import PermanentError
 from .._job_labels import label_of
 from .._turn_host import AGENT_MARK
 from ._attachments import text_of
-from ._notes import MAX_BYTES, TurnNotes
+from ._notes import MAX_BYTES, TurnNotes, encode_messages
 from ._prompts import retell
 from ._run import TurnRun
 from ._scopes import CallScope, running_scope
@@ -28,6 +29,7 @@ _OTHER_FORMAT = (
     "%s gets only notes on the earlier turns of the format %r, since its reply has the format %r: "
     "if you have wrapped replies(...) in a function, give it to agent() as it is"
 )
+_EMPTY = "the turn has ended without any text for the user: a plain loop must pass the model's text to say()"
 
 STRUCTURED_STEP = "structured answer of the turn"
 """The step whose value, if there is one, is the job's result as JSON."""
@@ -61,6 +63,7 @@ def agent(
     """Makes a handler for `Room.work`. Each job is one turn, and the jobs of one group are a conversation.
 
     The job's result is the last text that the model has said, or the structured answer of a framework as JSON.
+    A turn that has said nothing fails as ``empty-answer``.
 
     Args:
         reply: Takes a `Turn`, and returns the turn's new messages as a list of JSON values. Later turns get them as their history.
@@ -99,11 +102,10 @@ def agent(
                 running_turn.set(turn := Turn(calls, begun.get("group"), json.loads(begun["history"]), untold, most_bytes))
                 messages = await reply(turn)
                 calls.require_intact()
-                await job.step("finish turn", lambda: notes.finish(messages))
-                if calls.model_calls and not notes.last_text:
-                    _log.warning(
-                        "%s has an empty result, since its model said nothing: a plain loop must pass the text to say()", label_of(job)
-                    )
+                encoded = encode_messages(messages)
+                if not notes.last_text:
+                    raise PermanentError("empty-answer", _EMPTY)
+                await job.step("finish turn", lambda: notes.finish(encoded))
         structured = await run.stored_text(STRUCTURED_STEP)
         return notes.last_text if structured is None else Content(structured.encode(), "application/json")
 

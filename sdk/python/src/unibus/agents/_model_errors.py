@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import math
 import re
+from collections.abc import Iterable
 
 from .._errors import RetryAfterError, UnibusError
 from .._failures import causes_of
 
 # These are the base classes of Python, of openai and anthropic, of httpx, and of aiohttp.
 _NETWORK_ERRORS = {"ConnectionError", "TimeoutError", "APIConnectionError", "TransportError", "ClientConnectionError", "ClientPayloadError"}
+_NETWORK_ERRORS |= {"HTTPClientError"}  # botocore's, which also has its own ConnectionError
+_BEDROCK_STATUS = {"throttlingexception": 429, "serviceunavailableexception": 503, "internalserverexception": 500}
 _BUSY_IN_STREAM = re.compile(r"overloaded|rate_limit|server_error")
 _ABOVE_RATE = re.compile(r"Request too large")  # comes with 429, although the request alone exceeds the tokens of a minute
 _NO_FILES = re.compile(r"(image|vision|multimodal).{0,60}support|support.{0,60}(image|vision|multimodal)", re.IGNORECASE)
@@ -55,7 +58,14 @@ def summary(error: Exception) -> str:
 def _status(error: BaseException) -> int | None:
     holders = error, getattr(error, "response", None)
     found = (getattr(holder, name, None) for holder in holders for name in ("status_code", "status"))
-    return next((status for status in found if isinstance(status, int) and status >= 400), None)
+    if isinstance(response := holders[1], dict):  # botocore's, which gives some throttling the status 400, and none inside a stream
+        code = str((response.get("Error") or {}).get("Code")).lower()
+        return _BEDROCK_STATUS.get(code) or _failing([(response.get("ResponseMetadata") or {}).get("HTTPStatusCode")])
+    return _failing(found)
+
+
+def _failing(statuses: Iterable[object]) -> int | None:
+    return next((status for status in statuses if isinstance(status, int) and status >= 400), None)
 
 
 def _retry_after(error: BaseException) -> float:

@@ -81,8 +81,7 @@ class TurnNotes:
         if self._error:
             self._run.fail(self._error)
 
-    async def finish(self, messages: Sequence[object] | None) -> None:
-        data = _encode(messages)
+    async def finish(self, data: bytes) -> None:
         if not (fits := len(data) <= MAX_BYTES):
             _log.warning("the turn of %s has more than 8 MiB of messages, so it is remembered only by its notes", label_of(self._run.job))
         elif len(data) > RECORD_BYTES:  # a few turns with large results of tools would take the space of all conversations
@@ -102,7 +101,7 @@ class TurnNotes:
         task.add_done_callback(self._writes.discard)
 
 
-def _encode(messages: Sequence[object] | None) -> bytes:
+def encode_messages(messages: Sequence[object] | None) -> bytes:
     rule = "an agent's reply must return its new messages as a list of JSON values"
     if not isinstance(messages, list | tuple | None):
         raise InvalidValueError("invalid-value", f"{rule}, not a {type(messages).__name__}")

@@ -5,23 +5,16 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import itertools
-import logging
 from collections import Counter
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from .._job_labels import label_of
 from ._model_calls import ModelCall, Speech
 from ._notes import TurnNotes
 from ._run import TurnRun
 from ._tool_calls import ToolCall, call_name, short_digest
 
-_log = logging.getLogger("unibus")
-
-_CHANGED_AGENT = (
-    "in a replay of the call %r of %s, an inner agent has an input or instructions that no earlier run had, and counts as %s: "
-    "read what can change inside current_turn().job.step"
-)
+_STABLE_AGENTS = "read what can change, such as the time, inside current_turn().job.step"
 
 running_scope: contextvars.ContextVar[CallScope] = contextvars.ContextVar("running_scope")
 
@@ -43,13 +36,13 @@ class CallScope:
         self._model_error: Exception | None = None
         self._tool_calls: Counter[str] = Counter()
         self._agents: set[int] = set()
-        self._has_recognized = False
+        self._nodes: dict[str, bool] = {}  # tells for each working node whether it has made numbered calls
         self._choosing = asyncio.Lock()
 
     @property
     def is_outside_steps(self) -> bool:
-        """Is true if each replay of this scope reaches the calling code."""
-        return self.run.innermost_step() == self.tool_key
+        """Is true if no step of the program's own encloses the calling code."""
+        return (step := self.run.innermost_step()) == self.tool_key or step in self._nodes
 
     async def model(self, work: Callable[[Speech], Awaitable[object]]) -> Any:
         await self._admit("Turn.model")
@@ -79,30 +72,46 @@ class CallScope:
 
         return await ToolCall(self.run, self._notes, key, name, arguments, work_in_scope).result()
 
+    async def node(self, name: str, work: Callable[[], Awaitable[object]]) -> Any:
+        """Runs a node of a graph as a step. If it has run an agent, the step keeps the numbers at which later calls go on."""
+
+        async def counted() -> object:
+            self._nodes[name] = False
+            try:
+                value = await work()
+            finally:
+                has_calls = self._nodes.pop(name)
+            if not has_calls:
+                return {"value": value}
+            self.require_intact()
+            return {"value": value, "models": self.model_calls, "tools": self._tool_calls, "agents": list(self._agents)}
+
+        stored: Any = await self.run.job.step(name, counted)
+        self.model_calls = max(self.model_calls, stored.get("models", 0))
+        self._tool_calls |= Counter(stored.get("tools", {}))
+        self._agents.update(stored.get("agents", ()))
+        return stored["value"]
+
     async def begin_agent(self, description: str) -> CallScope:
         """Returns the scope of an agent inside a tool. The description has the agent's instructions, tools and input.
 
-        Agents side by side may begin in another order in a replay, so a step keeps the description of each number. One that has changed,
-        as by a time in it, gets the first free number. But if others were recognized, it is more likely a new one.
+        Agents side by side may begin in another order in a replay, so a step keeps the description of each number.
+        An unknown one cannot begin while a stored one is missing, since it may be that one with another input.
         """
         await self._admit("an agent")
         digest, stem = short_digest(description), f"agent {short_digest(self._name)}"
         async with self._choosing:
-            free: list[int] = []
             for number in itertools.count(1):
-                if number not in self._agents:
-                    free.append(number)
-                    if (stored := await self.run.stored_text(f"{stem} {number}")) in (digest, None):
-                        break
-            if len(free) > 1:
-                self.run.allow_other_agents()
-            if not stored and len(free) > 1:
-                number = number if self._has_recognized else free[0]
-                guess = "a new agent, whose calls all run" if self._has_recognized else "the next stored agent, whose calls it takes"
-                _log.warning(_CHANGED_AGENT, self.tool_key, label_of(self.run.job), guess)
-            self._has_recognized |= bool(stored)
+                if number not in self._agents and await self.run.stored_text(f"{stem} {number}") in (digest, None):
+                    break
             self._agents.add(number)
-        await self.run.job.step(f"{stem} {number}", lambda: digest)  # a replay may hold this back until another agent has begun
+
+        def begin() -> str:
+            if not self._agents.issuperset(range(1, number)):
+                self.run.refuse(f"an inner agent of {self.tool_key!r} whose input or instructions change in a replay", _STABLE_AGENTS)
+            return digest
+
+        await self.run.job.step(f"{stem} {number}", begin)  # a replay holds this back until the stored agents have begun
         return CallScope(self.run, self._notes, self.tool_key, f"{stem} {number}")
 
     def require_intact(self) -> None:
@@ -117,3 +126,5 @@ class CallScope:
         if not self.is_outside_steps:
             self.run.require_running()
             self.run.refuse(f"{what} inside a step", "call it outside that step, or inside a tool")
+        if (step := self.run.innermost_step()) in self._nodes:
+            self._nodes[step] = True

@@ -20,7 +20,6 @@ from .._cut_pairs import well_formed
 from .._errors import CallError, PermanentError, RetryAfterError
 from .._failures import chosen_error, describe, exc_info_of, is_failure
 from .._job_labels import label_of
-from .._step_values import encode_step
 from ._notes import TurnNotes
 from ._retries import PatientStep
 from ._run import TurnRun
@@ -32,7 +31,6 @@ ERROR_PREFIX = "Error: "
 _LOST_PREFIX = "The tool was completed, but its result is lost: "
 _BYTES = (bytes, bytearray, memoryview)
 _SENT_LENGTH = 1000  # of the arguments, which the gateway cuts further
-_SKIPPED_APPROVAL = "the tool %r of %s has run without the approval that it had asked for: decide in a step whether it asks"
 
 
 @dataclass(frozen=True)
@@ -44,14 +42,14 @@ class Failure:
 
 def call_name(tool: str, arguments: str) -> str:
     """Names a call by what the model wrote. A model's ids repeat, and parsed arguments change with the code."""
-    return f"{_safe_name(tool)} {short_digest(arguments)}"
+    return f"{safe_name(tool)} {short_digest(arguments)}"
 
 
 def short_digest(text: str) -> str:
     return _digest(well_formed(text))[:12]
 
 
-def _safe_name(tool: str) -> str:
+def safe_name(tool: str) -> str:
     return re.sub(r"[^A-Za-z0-9_.-]", "_", tool)[:64] or "_"
 
 
@@ -88,7 +86,7 @@ class ToolCall:
         self._run = run
         self._notes = notes
         self._key = key
-        self._tool = _safe_name(tool)
+        self._tool = safe_name(tool)
         self._arguments = well_formed(arguments[:_SENT_LENGTH])
         self._work = work
         self._step = PatientStep(run, key)
@@ -100,7 +98,7 @@ class ToolCall:
             if self._run.has_failed:
                 raise
             await self._store("failed")
-            if self._notes.state_of(self._key) == "done":
+            if self._notes.state_of(self._key) == "done":  # 0.7.0 has kept a refused result as a failure
                 return _LOST_PREFIX + error.message
             return ERROR_PREFIX + error.message
         if self._notes.state_of(self._key) in ("begun", "approved"):  # a crash came between the step and its note
@@ -113,6 +111,7 @@ class ToolCall:
         key = _digest(f"{self._run.job.id} {self._key}")[:32]
         running_try.set(running := ToolTry(self._run, self._key, self._tool, key, self._store))  # each step has its own context
         await self._store("begun")
+        await running.review_questions(self._notes.state_of(self._key))
         try:
             value = await _run_to_end(self._work())
         except BaseException as error:
@@ -123,25 +122,14 @@ class ToolCall:
             running.threads.end()
         if not self._run.has_parked:
             await running.require_awaited_approvals()
-            if not running.questions and self._notes.state_of(self._key) == "asking":
-                _log.warning(_SKIPPED_APPROVAL, self._tool, label_of(self._run.job))
         if running.lacks_approval or self._run.has_parked:  # the tool has caught the error that should have ended it
             self._run.require_running()
         elif not isinstance(value, Failure):
             self._note("done")
         if isinstance(value, Failure):
             await self._store("failed")
-            return self._storable(value.value, ERROR_PREFIX)
-        return self._storable(_without_bytes(value), _LOST_PREFIX)
-
-    def _storable(self, value: object, prefix: str) -> object:
-        """Returns a text for the model in place of a value that no step can store, and that would end the job."""
-        try:
-            encode_step(self._key, value)
-        except CallError as error:
-            _log.warning("the tool %r of %s has run, but its result is lost: %s", self._tool, label_of(self._run.job), error.message)
-            return prefix + error.message
-        return value
+            return value.value
+        return _without_bytes(value)
 
     async def _on_error(self, error: BaseException) -> None:
         """Raises what the step should keep in place of the error, whose text may hold secrets."""

@@ -5,26 +5,28 @@ from __future__ import annotations
 import contextvars
 import logging
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
-from typing import Any
+from typing import Any, NoReturn
 
+from .. import _wire
 from .._conversations import CallState
 from .._data import JobAnswer
 from .._errors import PermanentError
 from .._job_labels import label_of
 from .._run_pace import let_tasks_react
+from ._questions import CallQuestions, decline_of
 from ._run import TurnRun
 from ._threads import ToolThreads
 
 _log = logging.getLogger("unibus")
 
-_MOST_REUSES = 50  # keeps a middleware that asks until it is approved from spinning
+_MOST_REUSES = 50  # keeps code that tries again without end from spinning
 _NOT_AWAITED = (
     "the tool %r has ended without awaiting approve(), so it has run without an approval: "
     "write `await approve(...)` in an async function, or call a plain function with asyncio.to_thread"
 )
-_REPEATED_MODEL = (
-    "the tool %r of %s asks after it has called a model outside a step, so a replay repeats that call, and the tools of an inner agent "
-    "run again and share one key: give that agent Durable(), or call the model inside current_turn().job.step"
+_SKIPPED = "a replay of the tool %r has run without the approval that it had asked for: decide in a step whether it asks"
+_STORE_THE_WORK = (
+    "give an inner agent Durable(), move its hooks into wrap_model_call, and do other work before the question in current_turn().job.step"
 )
 
 running_try: contextvars.ContextVar[ToolTry] = contextvars.ContextVar("running_try")
@@ -45,41 +47,58 @@ class ToolTry:
     def __init__(self, run: TurnRun, key: str, tool: str, idempotency_key: str, store: Callable[[CallState], Awaitable[None]]) -> None:
         self.idempotency_key = idempotency_key
         self.threads = ToolThreads()
-        self.questions = 0
         self.lacks_approval = False
         self.decline: PermanentError | None = None
-        self.has_repeatable_model = False
+        """Is final for the call."""
         self.open_approvals: dict[Coroutine[Any, Any, JobAnswer], bool] = {}
         """Tells for each approval that has neither ended nor been cancelled whether it has begun."""
-        self.repeats_declines = False
-        """Is true while only middleware runs, whose retry would ask again after a decline."""
         self._run = run
         self._key = key
         self._tool = tool
         self._store = store
-        self._answers: list[tuple[object, JobAnswer | None]] = []
-        self._reusable: list[tuple[object, JobAnswer | None]] = []
+        self._questions = CallQuestions(run, key)
+        self._lacks_terms = False
+        self._answers: list[tuple[object, JobAnswer]] = []
+        self._reusable: list[tuple[object, JobAnswer]] = []
         self._reuses = 0
 
+    async def review_questions(self, state: CallState | None) -> None:
+        """Ends a call that was declined, before its code can take a path that does not ask."""
+        if state == "begun":
+            return
+        try:
+            decline = await self._questions.review()
+        except Exception as error:
+            self._run.fail(error)
+        if decline:
+            await self._run.skip_inner_operations()
+            await self._end_declined(decline)
+        self._lacks_terms = state == "asking" and not self._questions  # as after a worker of 0.7.0
+        if self._questions and not self._questions.has_skipped_one:
+            await self._store("approved")
+
     async def approve(self, text: str, allow: Iterable[str] | None, timeout: float | None) -> JobAnswer:
+        if self.decline:
+            await self._run.pace_refusal()
+            self._reuses += 1
+            if self._reuses > _MOST_REUSES:
+                self._run.fail(self.decline)
+            raise self.decline
         self.lacks_approval = True
         allow = allow if allow is None or isinstance(allow, str) else list(allow)
         earlier = next((each for each in self._reusable if each[0] == (text, allow)), None)
+        answer: JobAnswer | None
         if earlier and self._reuses < _MOST_REUSES:
             self._reusable.remove(earlier)
             answer, self._reuses = earlier[1], self._reuses + 1
         else:
             answer = await self._ask(text, allow, timeout)
+        if decline := self.decline or decline_of(answer):
+            await self._end_declined(decline)
+        assert answer is not None
         self._answers.append(((text, allow), answer))
-        if answer is None or answer.text != "Approve":
-            if self.repeats_declines:
-                self.reuse_answers()
-            await self._store("failed")
-            reason = f"Declined. {answer.comment or ''}".rstrip() if answer else "Nobody has approved it in time."
-            self.decline = PermanentError("declined", reason)
-            raise self.decline
         await self._store("approved")
-        self.lacks_approval, self.decline = False, None
+        self.lacks_approval = False
         return answer
 
     def reuse_answers(self) -> None:
@@ -94,17 +113,30 @@ class ToolTry:
         if unbegun or (self.open_approvals and not self._run.has_ended_operations()):
             for approval in unbegun:
                 approval.close()
-            await self._store("done")
-            _log.error("%s fails, since %s", label_of(self._run.job), _NOT_AWAITED % self._tool)
-            self._run.fail(PermanentError("approval-not-awaited", _NOT_AWAITED % self._tool))
+            await self._fail_unapproved(_NOT_AWAITED % self._tool)
+        if self._questions.has_skipped_one or (self._lacks_terms and not self._questions):
+            await self._fail_unapproved(_SKIPPED % self._tool)
+
+    async def _fail_unapproved(self, reason: str) -> NoReturn:
+        await self._store("done")
+        _log.error("%s fails, since %s", label_of(self._run.job), reason)
+        self._run.fail(PermanentError("approval-not-awaited", reason))
+
+    async def _end_declined(self, decline: PermanentError) -> NoReturn:
+        self.decline, self.lacks_approval = decline, True
+        await self._store("failed")
+        raise decline
 
     async def _ask(self, text: str, allow: Iterable[str] | None, timeout: float | None) -> JobAnswer | None:
-        self.questions += 1
-        name = self._key if self.questions == 1 else f"{self._key} question {self.questions}"
-        if self.has_repeatable_model and self.questions == 1:
-            _log.warning(_REPEATED_MODEL, self._tool, label_of(self._run.job))
+        if (work := self._run.unstored_work()) and not (self._lacks_terms and len(self._questions) == 0):
+            self._run.refuse(f"an approval in the tool {self._tool!r} after {work}, which a replay would repeat", _STORE_THE_WORK)
         await self._store("asking")
         try:
-            return await self._run.job.ask(name, text, choices=["Approve", "Decline"], allow=allow, timeout=timeout)
+            members = tuple(_wire.strings(allow) or ())
+            if not all(isinstance(each, str) for each in (text, *members)):
+                raise TypeError("approve() needs a string as its text, and a list of strings as allow")
+            await let_tasks_react()  # its rivals begin
+            is_alone = len(self.open_approvals) <= 1 and not self._run.has_open_operations()
+            return await self._questions.ask(text, members, timeout, is_alone=is_alone)
         except Exception as error:  # the model cannot mend a question that cannot be asked
             self._run.fail(error)

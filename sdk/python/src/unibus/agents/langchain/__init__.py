@@ -5,6 +5,7 @@ from __future__ import annotations
 import functools
 import inspect
 import json
+from collections import Counter
 from collections.abc import Awaitable, Callable, Sequence
 from typing import Annotated, Any, final
 
@@ -20,10 +21,11 @@ from .._scopes import CallScope, running_scope
 from .._threads import on_own_thread
 from .._tool_tries import running_try
 from .._turn import Turn
-from ._graphs import USE_APPROVE, Differences, check
+from ._graphs import USE_APPROVE, check, check_conversation
 from ._listener import Listener, said_by_id
 from ._messages import as_json, remembered, user_message
-from ._models import call_model
+from ._models import call_model, commands_of, history_ids
+from ._nodes import running_graph, with_steps
 from ._tools import call_tool
 
 __all__ = ["Durable", "replies"]
@@ -36,21 +38,22 @@ def replies(
 
     `context` returns the ``runtime.context`` of a turn, and may be async. The ``thread_id`` is the turn's group, or else its job's id.
 
-    These fail as ``agent-unsupported``: a checkpointer, interrupts, and middleware that summarizes the history or rewrites the model's
-    text in a hook. Whatever else differs from LangChain alone gets a warning.
+    Each plain node and each hook of your own is a step. What a turn cannot do as LangChain alone fails as ``agent-unsupported``, such as
+    a checkpointer, interrupts, state that outlasts a turn, and middleware that summarizes the history or rewrites the model's text.
     """
-    differences = Differences()
-    check(graph, differences, has_context=context is not None)
-    listened = graph.with_config(callbacks=[Listener(differences)])
+    check(graph)
+    listened = with_steps(graph).with_config(callbacks=[Listener()])
     own_config = (graph.config or {}).get("configurable", {})
 
     async def reply(turn: Turn) -> Sequence[object]:
         scope = running_scope.get()
-        if scope.is_replay:
-            differences.check_hooks(graph)
+        if turn.group and not scope.is_replay:  # a turn that has begun goes on
+            check_conversation(graph)
+        running_graph.set(("", Counter()))
         said: dict[str, str] = {}
         said_by_id.set(said)
         history = messages_from_dict(turn.history)
+        history_ids.set(known := {message.id for message in history if message.id})
         state: dict[str, Any] = {"messages": [*history, user_message(turn)]}
         config = {"configurable": {"thread_id": turn.group or turn.job.id, **own_config}}
         given = context and context(turn)
@@ -62,10 +65,7 @@ def replies(
                     scope.run.refuse("interrupt()", USE_APPROVE)
                 if any(said.get(message.id, message.text) != message.text for message in state["messages"]):
                     scope.run.refuse("a hook or node that rewrites the model's text", "followers have seen it, so add a message")
-        if turn.group:
-            differences.check_state(graph, state)
         await _say_ending(scope, state["messages"][-1], state.get("structured_response"))
-        known = {message.id for message in history}
         return remembered([message for message in state["messages"] if message.id not in known], turn._most_bytes)
 
     return FrameworkReply("langchain", reply)
@@ -96,7 +96,7 @@ class Durable(AgentMiddleware):
 
     async def awrap_model_call(self, request: ModelRequest, handler: Callable[[ModelRequest], Awaitable[ModelResponse]]) -> ModelResponse:
         """Calls the model as `Turn.model` does."""
-        return await call_model(await _scope_of(request, _instructions_of(request)), request, handler)
+        return await call_model(await _scope_of(request, _instructions_of(request)), request, handler, commands_of(handler))
 
     async def awrap_tool_call(self, request: ToolCallRequest, handler: Callable[[ToolCallRequest], Awaitable[object]]) -> Any:
         """Calls a tool as `Turn.tool` does."""
@@ -108,7 +108,14 @@ class Durable(AgentMiddleware):
 
     def wrap_model_call(self, request: ModelRequest, handler: Callable[[ModelRequest], ModelResponse]) -> Any:
         """Serves ``invoke`` inside a plain function that is a tool."""
-        return _wait_for(self.awrap_model_call, request, lambda changed: on_own_thread(functools.partial(handler, changed)))
+
+        async def call() -> ModelResponse:
+            scope = await _scope_of(request, _instructions_of(request))
+            return await call_model(
+                scope, request, lambda changed: on_own_thread(functools.partial(handler, changed)), commands_of(handler)
+            )
+
+        return _wait_for(call)
 
     def wrap_tool_call(self, request: ToolCallRequest, handler: Callable[[ToolCallRequest], object]) -> Any:
         """Serves ``invoke`` inside a plain function that is a tool."""

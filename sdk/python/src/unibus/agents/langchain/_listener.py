@@ -10,8 +10,11 @@ from langchain_core.callbacks import AsyncCallbackHandler
 
 from .._model_calls import Speech
 from .._scopes import running_scope
-from .._tool_tries import ToolTry, running_try
-from ._graphs import Differences
+from .._tool_tries import ToolTry
+from ._graphs import is_stock_hook
+
+STEP_MARK = "unibus_step"
+"""The key in the metadata of a node that is a step."""
 
 _UNSHOWN_TAGS = {"nostream", "langsmith:nostream"}
 
@@ -47,19 +50,23 @@ class Listener(AsyncCallbackHandler):
     run_inline = True
     raise_error = True
 
-    def __init__(self, differences: Differences) -> None:
-        self._differences = differences
+    async def on_chain_start(self, *_: object, name: str | None = None, metadata: Any = None, **__: object) -> None:
+        """Notices the hooks and nodes of a graph that a tool or a node runs, since `replies` cannot make steps of those."""
+        node, place = (metadata or {}).get("langgraph_node"), (metadata or {}).get("langgraph_checkpoint_ns", "")
+        if node is None or name != node or not (scope := running_scope.get(None)) or not scope.is_outside_steps:
+            return
+        unstored = scope.run.unstored.setdefault(scope.run.innermost_step(), {})
+        unstored.pop(place.rpartition("|")[0], None)  # that node has turned out to be a graph
+        if metadata.get(STEP_MARK) != node and node not in ("model", "tools", "__start__") and not is_stock_hook(node):
+            unstored[place] = f"the node {node!r}"
 
     async def on_chat_model_start(self, *_: object, run_id: object, tags: Any = None, metadata: Any = None, **more: Any) -> None:
         if watch := model_watch.get(None):
             # A middleware that asks a model for itself, such as the selector of tools, wants structured output.
             if "ls_structured_output_format" not in more.get("options", {}) and _UNSHOWN_TAGS.isdisjoint(tags or ()):
                 watch.run, watch.has_tokens, watch.answer, watch.error = run_id, False, None, None
-        elif (scope := running_scope.get(None)) and scope.is_outside_steps:
-            if scope.tool_key:
-                running_try.get().has_repeatable_model = True
-            else:
-                self._tell_repeated("a model", metadata)
+        else:
+            _on_unstored("a call of a model", metadata)
 
     async def on_llm_new_token(self, token: str, *, run_id: object, chunk: Any = None, **_: object) -> None:
         if watch := _watch_of(run_id):
@@ -78,14 +85,16 @@ class Listener(AsyncCallbackHandler):
 
     async def on_tool_start(self, serialized: dict[str, Any], *_: object, run_id: object, metadata: Any = None, **__: object) -> None:
         if watch := tool_watch.get(None):
+            if watch.call.decline and watch.run is None:  # a middleware tries again, and the tool might not ask this time
+                raise watch.call.decline
             if watch.run is None:
-                watch.run, watch.has_ended_declined, watch.call.repeats_declines = run_id, False, False
-        elif (scope := running_scope.get(None)) and scope.is_outside_steps and not scope.tool_key:
-            self._tell_repeated(f"the tool {serialized.get('name')!r}", metadata)
+                watch.run = run_id
+        else:
+            _on_unstored(f"a call of the tool {serialized.get('name')!r}", metadata)
 
     async def on_tool_end(self, *_: object, run_id: object, **__: object) -> None:
         if (watch := tool_watch.get(None)) and watch.run == run_id:
-            watch.run, watch.call.repeats_declines = None, True
+            watch.run = None
 
     async def on_tool_error(self, error: BaseException, *, run_id: object, **_: object) -> None:
         if (watch := tool_watch.get(None)) and watch.run == run_id:
@@ -93,12 +102,14 @@ class Listener(AsyncCallbackHandler):
             watch.call.reuse_answers()
         await self.on_tool_end(run_id=run_id)
 
-    def _tell_repeated(self, what: str, metadata: Any) -> None:
-        node = (metadata or {}).get("langgraph_node")
-        self._differences.tell(
-            f"the node {node!r} calls {what} outside a step, so each replay repeats that: "
-            "use current_turn().job.step, or an agent whose first middleware is Durable()"
-        )
+
+def _on_unstored(what: str, metadata: Any) -> None:
+    """Refuses a call that each replay would repeat. Inside a step, that holds only if the step goes on to ask."""
+    if (scope := running_scope.get(None)) and scope.is_outside_steps:
+        if not (step := scope.run.innermost_step()):
+            node = (metadata or {}).get("langgraph_node")
+            scope.run.refuse(f"{what} outside a step, as at the node {node!r}", "make it in a node, and let the edges only read the state")
+        scope.run.unstored.setdefault(step, {})[what] = f"{what} outside a step"
 
 
 def _watch_of(run: object) -> ModelWatch | None:

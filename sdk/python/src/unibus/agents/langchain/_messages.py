@@ -36,6 +36,9 @@ def without_files(message: BaseMessage, note: str) -> BaseMessage:
 
 def remembered(messages: list[BaseMessage], most_bytes: int) -> list[object]:
     """Leaves out the files and results that would crowd out the rest of the history."""
+    messages = [
+        each.model_copy(update={"artifact": as_json(each.artifact)}) if isinstance(each, ToolMessage) else each for each in messages
+    ]
     sizes = [_size(each) for each in messages]
     candidates = [size if isinstance(each, ToolMessage) or has_files(each) else 0 for each, size in zip(messages, sizes, strict=True)]
     large = too_large(candidates, sum(sizes), most_bytes)

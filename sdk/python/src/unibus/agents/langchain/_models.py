@@ -3,82 +3,87 @@
 from __future__ import annotations
 
 import contextlib
+import contextvars
 import inspect
 import json
-import logging
 from collections.abc import Awaitable, Callable
 from typing import Any
 
 from langchain.agents.middleware import ModelRequest, ModelResponse
-from langchain_core.messages import AIMessage, HumanMessage, messages_from_dict, messages_to_dict
+from langchain_core.messages import AIMessage, messages_from_dict, messages_to_dict
 from pydantic import TypeAdapter
 
 from ..._errors import PermanentError, RetryAfterError
-from ..._job_labels import label_of
 from .._attachments import REFUSED_FILE
 from .._model_calls import Speech
 from .._model_errors import is_context_too_long, may_refuse_files, summary
 from .._scopes import CallScope
+from ._graphs import COMMANDS
 from ._listener import ModelWatch, model_watch, said_by_id
 from ._messages import as_json, has_files, without_files
-
-_log = logging.getLogger("unibus")
+from ._values import Values
 
 UNREADABLE = "unreadable_arguments"
 
 _FINISH_KEYS = ("finish_reason", "stop_reason", "stopReason", "done_reason", "status")  # each provider has its own
 _TOKEN_LIMITS = ("length", "max_tokens", "incomplete")
 _ABORTS = ("error", "abort", "aborted", "failed", "insufficient_system_resource")
-_REPLACED_TEXT = (
-    "in %s, followers have seen a text that a middleware has then replaced: "
-    "give a model whose text must stay hidden the tag 'nostream', or set its disable_streaming"
-)
-_LOST_UPDATE = (
-    "in %s, a middleware after Durable() updates the state in wrap_model_call, and a replay loses that update: put it before Durable()"
-)
+_HIDE_TEXT = "followers have seen that text, so give the model the tag 'nostream', or set its disable_streaming"
 
 Handler = Callable[[ModelRequest], Awaitable[ModelResponse]]
 
+history_ids: contextvars.ContextVar[set[str]] = contextvars.ContextVar("history_ids")
 
-async def call_model(scope: CallScope, request: ModelRequest, handler: Handler) -> ModelResponse:
+
+def commands_of(handler: object) -> list[object]:
+    """Returns the list from which LangChain takes the updates of the middleware after `Durable`."""
+    commands: list[object] = inspect.getclosurevars(handler).nonlocals.get(COMMANDS, []) if inspect.isfunction(handler) else []
+    return commands
+
+
+async def call_model(scope: CallScope, request: ModelRequest, handler: Handler, commands: list[object]) -> ModelResponse:
+    values = Values(request.state["messages"])
+
     async def work(say: Speech) -> object:
         response = await _respond(scope, request, handler, say)
         answer, *others = response.result
         if say.text != answer.text:
-            if (last := model_watch.get().answer) and say.text == last.text != "":
-                _log.warning(_REPLACED_TEXT, label_of(scope.run.job))
+            was_replaced = (last := model_watch.get().answer) and say.text == last.text != ""
             await say.restart()
+            if was_replaced:
+                scope.run.refuse("a middleware that replaces the streamed text of the model", _HIDE_TEXT)
             await say(answer.text)
-        if inspect.isfunction(handler) and inspect.getclosurevars(handler).nonlocals.get("accumulated_commands"):
-            _log.warning(_LOST_UPDATE, label_of(scope.run.job))
         messages, structured = messages_to_dict([_mark_unreadable_calls(answer), *others]), response.structured_response
-        return (
-            messages if structured is None else {"messages": messages, "type": type(structured).__name__, "value": _raw(request, response)}
-        )
+        more: dict[str, object] = {"commands": values.freeze(commands)} if commands else {}
+        if structured is not None:
+            more |= {"type": type(structured).__name__, "value": _raw(request, response)}
+        return {"messages": messages, **more} if more else messages
 
     stored = await scope.model(work)
-    messages = messages_from_dict(stored if isinstance(stored, list) else stored["messages"])
+    stored = {"messages": stored} if isinstance(stored, list) else stored
+    messages = messages_from_dict(stored["messages"])
+    commands[:] = values.thaw(stored.get("commands", []))
     if not scope.tool_key:
         said_by_id.get().update({message.id: message.text for message in messages if message.id})
-    return ModelResponse(messages, None if isinstance(stored, list) else _structured(request, stored["type"], stored["value"]))
+    return ModelResponse(messages, _structured(request, stored["type"], stored["value"]) if "type" in stored else None)
 
 
 async def _respond(scope: CallScope, request: ModelRequest, handler: Handler, say: Speech) -> ModelResponse:
-    """Asks again with notes in place of the files that the model may have refused: first those of the history, and then all."""
-    messages, refusal = request.messages, ""
+    """Asks again with notes in place of the files of earlier turns, since a refused one would end its conversation for good."""
+    messages, earlier = request.messages, set() if scope.tool_key else history_ids.get()
     while True:
         try:
-            response = await _whole_response(request.override(messages=messages), handler, say)
+            return await _whole_response(request.override(messages=messages), handler, say)
         except Exception as error:
             if not (any(map(has_files, messages)) and may_refuse_files(error)):
                 raise
-            start = max((place for place, each in enumerate(messages) if isinstance(each, HumanMessage)), default=0)
-            end = start if any(map(has_files, messages[:start])) else len(messages)
-            messages, refusal = [*(without_files(each, REFUSED_FILE) for each in messages[:end]), *messages[end:]], summary(error)
-            continue
-        if refusal:
-            _log.warning("the model of %s has refused files with %s, and has got notes in their place", label_of(scope.run.job), refusal)
-        return response
+            if any(has_files(each) and each.id in earlier for each in messages):
+                messages = [without_files(each, REFUSED_FILE) if each.id in earlier else each for each in messages]
+            elif scope.tool_key or is_context_too_long(error):
+                raise
+            else:
+                message = f"the model has refused a request with a file of this turn ({summary(error)}): send another file"
+                raise PermanentError("model-refused", message) from error
 
 
 async def _whole_response(request: ModelRequest, handler: Handler, say: Speech) -> ModelResponse:
