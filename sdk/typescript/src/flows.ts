@@ -119,14 +119,7 @@ export function flowsOf(
     return await currentRun().wait(`signal ${name}`, 'signal', (stored) => queue.waitForSignal(stored, name, wait));
   };
   const ask = async (name: string, text: string, options: AskOptions = {}) => {
-    const { choices, allow } = options;
-    if (Array.isArray(options) || ![[name, text], choices ?? [], allow ?? []].every(isStrings)) {
-      throw wrongArgument(
-        new TypeError(`The question '${name}' needs strings as its name and text, and arrays of them in { choices, allow }`),
-      );
-    }
-    if (allow?.length === 0) throw wrongArgument(new RangeError(`Nobody could answer '${name}': allow a member, or leave out allow`));
-    const question = { name, text, ...(choices && { choices: [...choices] }), ...(allow && { allow: [...allow] }), ...checked(options) };
+    const question = questionOf(name, text, options);
     const run = currentRun();
     return await run.wait(`ask ${name}`, 'question', (stored) => questions.ask(stored, question, run.asksInTurn));
   };
@@ -157,6 +150,18 @@ export function flowsOf(
       return await currentRun().withdraw(`ask ${name}`, new PermanentError('question-withdrawn', `The question '${name}' was withdrawn`));
     },
   };
+}
+
+/** Checks and copies the arguments of `ask`. */
+export function questionOf(name: string, text: string, options: AskOptions): AskedQuestion {
+  const { choices, allow } = options;
+  if (Array.isArray(options) || ![[name, text], choices ?? [], allow ?? []].every(isStrings)) {
+    throw wrongArgument(
+      new TypeError(`The question '${name}' needs strings as its name and text, and arrays of them in { choices, allow }`),
+    );
+  }
+  if (allow?.length === 0) throw wrongArgument(new RangeError(`Nobody could answer '${name}': allow a member, or leave out allow`));
+  return { name, text, ...(choices && { choices: [...choices] }), ...(allow && { allow: [...allow] }), ...checked(options) };
 }
 
 function isStrings(list: unknown): boolean {

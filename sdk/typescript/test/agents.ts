@@ -22,6 +22,7 @@ async function resultsOf(job: FakeJob, ...tools: (() => unknown)[]): Promise<unk
   await job.run(
     agent(async (turn) => {
       results = await Promise.all(tools.map((work) => turn.tool('pay', '{}', work)));
+      await turn.model((say) => say('Done.'));
     }),
   );
   return results;
@@ -142,7 +143,6 @@ test('the model learns the outcome of a tool, whatever that returns or throws', 
     new FakeJob(''),
     () => ({ at: new Date(0), id: 7n }),
     () => [Buffer.of(255), Uint8Array.of(0, 255).subarray(1), Uint8Array.of(255).buffer],
-    () => 'x'.repeat(17 << 20),
     () => Promise.reject(new RetryAfterError('closed', 'Closed today', 86_400_000)),
     () => approve('Pay?', { timeoutMs: 1000 }),
   );
@@ -150,10 +150,26 @@ test('the model learns the outcome of a tool, whatever that returns or throws', 
   assert.deepEqual(results, [
     { at: '1970-01-01T00:00:00.000Z', id: '7' },
     ['/w==', '/w==', '/w=='],
-    'The tool was completed, but its result is lost: it is too large',
     'Error: Closed today',
     'Error: Nobody has approved it in time.',
   ]);
+});
+
+test('a result that cannot be stored fails the job, and the next turn learns of the effect', async () => {
+  const conversation = new FakeConversation();
+  const secret = () => ({ toJSON: () => assert.fail('hunter2') });
+
+  await assert.rejects(
+    resultsOf(new FakeJob(''), () => 'x'.repeat(17 << 20)),
+    { code: 'too-large' },
+  );
+  await assert.rejects(resultsOf(new FakeJob('', { conversation }), secret), { code: 'invalid-value', message: /^(?!.*hunter2)/ });
+  assert.match(await recited(conversation, 'And?'), /pay\({}\) was completed/);
+});
+
+test('a turn that says nothing fails', async () => {
+  for (const reply of [(turn: Turn) => turn.model(() => []), async () => []])
+    await assert.rejects(new FakeJob('').run(agent(reply)), { name: 'PermanentError', code: 'empty-answer' });
 });
 
 test('a tool is not tried again after a fallback inside it', async () => {
@@ -210,31 +226,96 @@ test('a tool that swallows its wait or its decline is not completed', async () =
   await assert.rejects(resultsOf(job, careless), /call answer\('pay'/);
   assert.equal(await state(), 'asking');
   job.answer('pay', 'Decline');
-  assert.deepEqual([await resultsOf(job, careless), await state()], [['No'], 'failed']);
+  assert.deepEqual([await resultsOf(job, careless), await state()], [['Error: Declined.'], 'failed']);
 });
 
-test('a replay that skips an approval is reported', async (t) => {
-  const warn = t.mock.method(console, 'warn', () => {});
+test('a call that was declined or has timed out has no effect, although its replay would not ask', async () => {
+  for (const hasStep of [false, true]) {
+    for (const answers of [[], ['Decline'], ['Approve'], ['Approve', 'Decline']]) {
+      const job = new FakeJob('');
+      for (const answer of answers) job.answer('pay', answer);
+      const questions = answers[0] === 'Approve' ? 2 : 1;
+      const pay = async () => {
+        if (hasStep) await currentTurn().job.step('read', () => 48);
+        for (let number = 0; number < questions && job.asked.length < questions; number++) await approve('Pay?', { timeoutMs: 1000 });
+        return 'Paid';
+      };
+
+      const expected = answers.includes('Decline') ? 'Error: Declined.' : 'Error: Nobody has approved it in time.';
+      assert.deepEqual(await resultsOf(job, pay), [expected]);
+    }
+  }
+});
+
+test('a tool does not run while its question is open', async (t) => {
   const job = new FakeJob('');
+  const pay = t.mock.fn(() => 'Paid');
+
   await assert.rejects(
     resultsOf(job, () => approve('Pay?')),
     /call answer/,
   );
-
-  await resultsOf(job, () => 'Paid');
-
-  assert.match(warn.mock.calls.map((call) => call.arguments[0]).join(), /'pay' .* without the approval/);
+  await assert.rejects(resultsOf(job, pay), /call answer/);
+  assert.equal(pay.mock.callCount(), 0);
+  job.answer('pay', 'Approve');
+  assert.deepEqual(await resultsOf(job, pay), ['Paid']);
 });
 
-test('a tool that asks for less after a decline is completed', async () => {
-  const conversation = new FakeConversation();
-  const job = new FakeJob('', { conversation });
+test('the steps of a declined call give no values to the next call', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const job = new FakeJob('');
   job.answer('pay', 'Decline');
   job.answer('pay', 'Approve');
+  const pay = async (order: string) => await approve(`Pay ${await currentTurn().job.step('read', () => order)}?`);
 
-  await resultsOf(job, () => approve('Pay all?').catch(() => approve('Pay half?')));
+  await job.run(
+    agent(async (turn) => {
+      for (const order of ['17', '18']) await turn.tool('pay', order, () => pay(order));
+      await turn.model((say) => say('Done.'));
+    }),
+  );
 
-  assert.equal((await conversation.turns())[0]?.calls[0]?.state, 'done');
+  assert.deepEqual(
+    job.asked.map(({ text }) => text),
+    ['Pay 17?', 'Pay 18?'],
+  );
+});
+
+test('a declined call with a step leaves the tools beside it alone', async () => {
+  const job = new FakeJob('');
+  job.answer('pay', 'Decline');
+  job.answer('pay', 'Approve');
+  const pay = () =>
+    currentTurn()
+      .job.step(idempotencyKey(), () => 48)
+      .then((amount) => approve(`Pay ${amount}?`))
+      .then(() => 'Paid');
+
+  assert.deepEqual(await resultsOf(job, pay, () => 'A lamp', pay), ['Error: Declined.', 'A lamp', 'Paid']);
+});
+
+test('a question that cannot be asked is not kept', async () => {
+  const job = new FakeJob('');
+  job.answer('pay', 'Approve');
+
+  await assert.rejects(
+    resultsOf(job, () => approve('')),
+    { code: 'invalid-question' },
+  );
+  assert.deepEqual(await resultsOf(job, () => approve('Pay?').then(() => 'Paid')), ['Paid']);
+});
+
+test('a decline is final, and an approval counts only for its text', async () => {
+  const [haggling, changing] = [new FakeJob(''), new FakeJob('')];
+  haggling.answer('pay', 'Decline');
+  for (const job of [haggling, changing, changing, changing]) job.answer('pay', 'Approve');
+
+  assert.deepEqual(await resultsOf(haggling, () => approve('Pay all?').catch(() => approve('Pay half?'))), ['Error: Declined.']);
+  await assert.rejects(
+    resultsOf(changing, () => approve(`Pay ${changing.asked.length}?`)),
+    { code: 'question-changed' },
+  );
+  assert.deepEqual([haggling.asked.length, changing.asked.length], [1, 3]);
 });
 
 test('a turn without messages hides no earlier one', async () => {

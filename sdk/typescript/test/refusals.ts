@@ -42,7 +42,12 @@ test('refusals: so is an agent that catches each error of its tools', async (t) 
   t.mock.method(console, 'warn', () => {});
   const caught: unknown[] = [];
   const job = new FakeJob('');
-  await job.run(agent((turn) => insist(() => turn.tool('nap', '{}', () => turn.job.sleep('nap', 1)), caught)));
+  await job.run(
+    agent(async (turn) => {
+      await insist(() => turn.tool('nap', '{}', () => turn.job.sleep('nap', 1)), caught);
+      await turn.model((say) => say('Awake.'));
+    }),
+  );
   assert.equal(caught.length, 1 + 2000);
 });
 

@@ -16,6 +16,7 @@ export const formats = new WeakMap<object, string>();
 /**
  * Makes the handler of an agent. Each job is one turn, and the jobs of a group are one conversation.
  * The result of a job is the last text that the model has said, or the structured answer of a framework as JSON.
+ * If nothing was said, the job fails as `empty-answer`.
  */
 export function agent<Message = unknown>(reply: AgentReply<Message>, options: AgentOptions = {}): (job: WorkerJob) => Promise<string> {
   if (typeof reply !== 'function') throw new TypeError('agent needs a function that takes a turn: for the AI SDK, pass replies(settings)');

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ToolCallInfo, TurnNotes } from '../conversations.js';
 import { PermanentError, UnibusError } from '../errors.js';
+import type { QuestionStore } from '../flows.js';
 import type { Gateway } from '../gateway.js';
 import type { StepRun } from '../run/run.js';
 import type { Fields } from '../wire.js';
@@ -36,6 +37,7 @@ export interface TurnStart {
 
 /** The queue, or a fake of it, as one turn needs it. */
 export interface TurnHost {
+  readonly questions: QuestionStore;
   begin(request: TurnRequest): Promise<TurnStart>;
   /** Works also after the job was cancelled. */
   note(note: TurnNote): Promise<unknown>;
@@ -50,11 +52,13 @@ export const turnHosts = new WeakMap<object, TurnHost>();
 export const agentHandlers = new WeakSet<object>();
 
 export class GatewayTurnHost implements TurnHost {
+  readonly questions: QuestionStore;
   readonly #gateway: Gateway;
   readonly #job: { room: string; id: string };
   readonly #run: StepRun;
 
-  constructor(gateway: Gateway, job: { room: string; id: string }, run: StepRun) {
+  constructor(gateway: Gateway, job: { room: string; id: string }, run: StepRun, questions: QuestionStore) {
+    this.questions = questions;
     this.#gateway = gateway;
     this.#job = job;
     this.#run = run;

@@ -8,7 +8,6 @@ const ARGUMENTS_LENGTH = 1000;
 
 /** Writes what one run of a turn says and does, unless an earlier run has. It keeps the error that must end the run, whoever catches it. */
 export class TurnJournal {
-  readonly isReplay: boolean;
   readonly #host: TurnHost;
   readonly #signal: AbortSignal;
   readonly #said: ReadonlySet<number>;
@@ -19,7 +18,6 @@ export class TurnJournal {
   #answeredMs = Number.NEGATIVE_INFINITY;
 
   constructor(host: TurnHost, signal: AbortSignal, { said, calls }: TurnNotes) {
-    this.isReplay = said.length + calls.length > 0;
     this.#host = host;
     this.#signal = signal;
     this.#said = new Set(said.map(({ number }) => number));

@@ -30,8 +30,8 @@ export class ModelCalls {
     this.#inner = inner;
   }
 
-  get wasSilent(): boolean {
-    return this.#number > 1 && !this.lastText;
+  get hasFailed(): boolean {
+    return this.#failure !== undefined;
   }
 
   async call<T>(work: (say: Say) => T | PromiseLike<T>): Promise<T> {

@@ -7,7 +7,7 @@ import { unsupported } from './problems.js';
 import { digest, ToolRun } from './tools.js';
 import type { Say } from './types.js';
 
-const CHANGED_AGENT = 'with an inner agent whose input or instructions no earlier run had, and which counts as';
+const CHANGED_AGENT = 'an inner agent whose input, instructions or tools have changed since an earlier run';
 
 const running = new AsyncLocalStorage<CallScope>();
 
@@ -24,7 +24,6 @@ export class CallScope {
   readonly #name: string;
   readonly #toolUses = new Map<string, number>();
   readonly #agents = new Set<number>();
-  #hasRecognized = false;
   #choosing: Promise<unknown> = Promise.resolve();
 
   constructor(context: TurnContext, call?: ToolRun, name = call?.key ?? '') {
@@ -57,37 +56,45 @@ export class CallScope {
 
   /**
    * Makes the scope of an agent inside a tool. Agents side by side may begin in another order in a replay, so a step keeps the
-   * description of each number: the agent's instructions, tools and input. One that has changed, as by a time in it, gets the first
-   * free number. But if others were recognized, it is more likely a new one.
+   * description of each number: the agent's instructions, tools and input. A new one begins only after the stored ones, since it may
+   * be one of those with a changed input, and would then repeat its effects.
    */
   beginAgent(description: string): Promise<CallScope> {
     return this.#track('an agent', async () => {
-      const choice = this.#choosing.then(() => this.#chooseName(shortDigest(description)));
+      const choice = this.#choosing.then(() => this.#chooseNumber(shortDigest(description)));
       this.#choosing = choice;
-      const name = await choice;
-      await this.context.job.step(name, () => shortDigest(description)); // a replay may hold this back until another agent has begun
-      return new CallScope(this.context, this.call, name);
+      const number = await choice;
+      // The rules of runs hold a new step back until the stored ones have begun, unless those no longer bind.
+      await this.context.job.step(this.#agentName(number), () => {
+        if (this.#passesOver(number)) throw this.context.journal.fail(unsupported(CHANGED_AGENT, 'read what can change inside a step'));
+        return shortDigest(description);
+      });
+      return new CallScope(this.context, this.call, this.#agentName(number));
     });
   }
 
-  async #chooseName(wanted: string): Promise<string> {
-    const nameOf = (number: number) => `agent ${shortDigest(this.#name)} ${number}`;
-    let firstFree: number | undefined;
+  /** Begins the names of steps, so that they differ from those of other scopes. */
+  stemOf(name: string, text: string): string {
+    return `${name} ${shortDigest(this.#name ? `${this.#name}\n${text}` : text)}`;
+  }
+
+  async #chooseNumber(wanted: string): Promise<number> {
+    const run = this.context.host.currentRun();
     for (let number = 1; ; number++) {
       if (this.#agents.has(number)) continue;
-      firstFree ??= number;
-      const stored = await this.context.host.currentRun().find(nameOf(number));
+      const stored = await run.find(this.#agentName(number));
       if (stored && stored.text !== wanted) continue;
-      const chosen = stored || this.#hasRecognized ? number : firstFree;
-      if (number > firstFree) this.context.host.currentRun().loosenInside(); // the agents that it passes over may never come
-      if (!stored && number > firstFree) {
-        const guess = this.#hasRecognized ? 'a new agent, whose calls all run' : 'the next stored agent, whose calls it takes';
-        this.context.host.currentRun().warn(`replays '${this.call?.key}' ${CHANGED_AGENT} ${guess}: read what can change inside a step`);
-      }
-      this.#hasRecognized ||= stored !== undefined;
-      this.#agents.add(chosen);
-      return nameOf(chosen);
+      this.#agents.add(number);
+      return number;
     }
+  }
+
+  #passesOver(number: number): boolean {
+    return [...this.#agents].filter((other) => other < number).length < number - 1;
+  }
+
+  #agentName(number: number): string {
+    return `agent ${shortDigest(this.#name)} ${number}`;
   }
 
   /** Refuses a call inside a step, since a replay skips the stored step, and would give the numbers of its calls to later ones. */
@@ -107,7 +114,7 @@ export class CallScope {
     }
     this.models.checkLast();
     const tool = name.replace(/[^\w.-]/gu, '_').slice(0, 64) || '_';
-    const stem = `${tool} ${shortDigest(this.#name ? `${this.#name}\n${text}` : text)}`;
+    const stem = this.stemOf(tool, text);
     const use = (this.#toolUses.get(stem) ?? 0) + 1;
     this.#toolUses.set(stem, use);
     const call = new ToolRun(this.context, { key: `${stem} ${use}`, tool, arguments: text });

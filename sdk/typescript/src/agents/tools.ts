@@ -6,11 +6,13 @@ import { isArrayBuffer, isGeneratorObject, isUint8Array } from 'node:util/types'
 import { LOADED_BYTES } from '../contents.js';
 import type { ToolCallInfo } from '../conversations.js';
 import { CallError, JobSleep, PermanentError, RetryAfterError } from '../errors.js';
-import { isOfClass, textOf } from '../failures.js';
+import { classOf, isOfClass, textOf } from '../failures.js';
 import { nameOf } from '../incoming.js';
 import type { JobAnswer } from '../types.js';
 import { handled, ignore } from '../waiting.js';
+import { CallQuestions } from './approvals.js';
 import { patientStep, type RetryPolicy, type TurnContext } from './patience.js';
+import { unsupported } from './problems.js';
 import type { ApproveOptions } from './types.js';
 
 const POLICY: RetryPolicy = {
@@ -22,9 +24,10 @@ const POLICY: RetryPolicy = {
 type CallName = Pick<ToolCallInfo, 'key' | 'tool' | 'arguments'>;
 
 const NOT_AWAITED = 'has ended without awaiting approve(), so it has run without an approval: write `await approve(...)`';
-const REPEATED_MODEL =
-  'after it has called a model outside a step, so a replay repeats that call, and the tools of an inner agent run again and share one key: ' +
-  'make that agent with subagent(), or call the model inside currentTurn().job.step';
+/** Is for a finished call that a crash has repeated, and that has then failed. After an error, the model would call the tool again. */
+const LOST_RESULT = 'The tool was completed, but its result is lost:';
+const SKIPPED = 'has run without the approval that it had asked for: check its effect, and decide in a step whether it asks';
+const STORE_THE_MODEL = 'a replay would repeat that call, so make an inner agent with subagent(), or call it inside currentTurn().job.step';
 
 const running = new AsyncLocalStorage<ToolRun>();
 
@@ -49,6 +52,7 @@ class Approval extends Promise<JobAnswer> {
 /**
  * Asks a person inside a tool, with a text in Markdown, and resolves once they approve. Otherwise it rejects with a `PermanentError`
  * of the code `declined`, which the model learns. The job needs no worker while it waits, so the tool's code before this call runs again.
+ * A decline ends the call: no replay runs the tool's code again, and no further question is asked.
  * A tool that ends without having awaited it fails its job as `approval-not-awaited`.
  */
 export function approve(text: string, options?: ApproveOptions): Promise<JobAnswer> {
@@ -83,7 +87,7 @@ export class ToolRun {
   readonly #call: CallName;
   readonly #context: TurnContext;
   #approvals: Approval[] = [];
-  #questions = 0;
+  #questions!: CallQuestions;
   #lacksApproval = false;
   /** The note that the work has returned. The step does not wait for it, since a crash in that time would repeat the work. */
   #returned: Promise<void> | undefined;
@@ -109,7 +113,7 @@ export class ToolRun {
       return result;
     } catch (error) {
       if (journal.hasEnded || host.currentRun().failures.fatal || !(error instanceof PermanentError)) throw journal.fail(error);
-      if (journal.stateOf(this.#call.key) === 'done') return lostResult(this.#context, this.#call.tool, error);
+      if (journal.stateOf(this.#call.key) === 'done') return `${LOST_RESULT} ${error.message}`;
       await this.#note('failed');
       failedWorks.add(work);
       return `Error: ${error.message.replace(/^Error: /, '')}`;
@@ -122,18 +126,17 @@ export class ToolRun {
   }
 
   async approve(text: string, options: ApproveOptions | undefined): Promise<JobAnswer> {
-    const { job, host, journal } = this.#context;
-    if (this.hasRepeatableModel && this.#questions === 0) host.currentRun().warn(`asks in the tool '${this.#call.tool}' ${REPEATED_MODEL}`);
-    const name = ++this.#questions === 1 ? this.#call.key : `${this.#call.key} question ${this.#questions}`;
-    this.#lacksApproval = true;
-    await this.#announce('asking');
-    const answer = await journal.whileAsking(job.ask(name, text, { ...options, choices: ['Approve', 'Decline'] })).catch((error) => {
-      throw journal.fail(error); // the model cannot mend a question that cannot be asked
-    });
-    if (answer?.text !== 'Approve') {
-      await this.#note('failed');
-      throw new PermanentError('declined', answer ? `Declined. ${answer.comment ?? ''}`.trim() : 'Nobody has approved it in time.');
+    if (this.hasRepeatableModel) {
+      const what = `an approval in the tool '${this.#call.tool}' after a model's call outside a step`;
+      throw this.#context.journal.fail(unsupported(what, STORE_THE_MODEL));
     }
+    this.#lacksApproval = true;
+    const answer = await this.#questions
+      .ask(text, options, () => this.#announce('asking'))
+      .catch(async (error) => {
+        if (!this.#context.journal.hasEnded) await this.#note('failed');
+        throw error;
+      });
     await this.#announce('approved');
     this.#lacksApproval = false;
     return answer;
@@ -141,35 +144,38 @@ export class ToolRun {
 
   async #try(work: () => unknown): Promise<unknown> {
     this.#approvals = [];
-    this.#questions = 0;
+    this.#questions = new CallQuestions(this.#context, this.#call.key);
     this.#lacksApproval = false;
     await this.#announce('begun');
+    await this.#questions.recall();
     const result = await this.#work(work);
-    if (this.#approvals.some(({ isAwaited }) => !isAwaited)) await this.#failWithoutApproval();
-    this.#warnOfSkippedApproval();
+    if (this.#approvals.some(({ isAwaited }) => !isAwaited)) await this.#failAfterEffect('approval-not-awaited', NOT_AWAITED);
+    if (this.#questions.hasSkipped && !this.#context.journal.hasEnded) await this.#failAfterEffect('approval-not-awaited', SKIPPED);
     // A tool that catches all errors also returns when it was declined, and when its job begins to wait.
     if (this.#lacksApproval || this.#context.job.signal.reason instanceof JobSleep) this.#context.journal.check();
     else this.#returned = handled(this.#note('done'));
+    let text: string;
     try {
-      return asJson(result);
+      text = JSON.stringify(result, withoutLoss) ?? 'null';
     } catch (error) {
-      return lostResult(this.#context, this.#call.tool, error);
+      return await this.loseResult(error);
     }
+    if (Buffer.byteLength(text) > LOADED_BYTES) {
+      await this.#failAfterEffect('too-large', `was completed, but its result has more than ${LOADED_BYTES} bytes: return less`);
+    }
+    return JSON.parse(text);
   }
 
-  async #failWithoutApproval(): Promise<never> {
-    const { host, journal } = this.#context;
-    const error = journal.fail(new PermanentError('approval-not-awaited', `The tool '${this.#call.tool}' ${NOT_AWAITED}`));
-    host.currentRun().warn(`fails, since its tool '${this.#call.tool}' ${NOT_AWAITED}`);
+  /** Fails the job, since the result of the finished work cannot be converted. */
+  loseResult(cause: unknown): Promise<never> {
+    const problem = `was completed, but converting its result has failed with ${classOf(cause)}: return what JSON can hold`;
+    return this.#failAfterEffect('invalid-value', problem, { cause });
+  }
+
+  async #failAfterEffect(code: string, problem: string, options?: ErrorOptions): Promise<never> {
+    const error = this.#context.journal.fail(new PermanentError(code, `The tool '${this.#call.tool}' ${problem}`, options));
     await this.#note('done');
     throw error;
-  }
-
-  #warnOfSkippedApproval(): void {
-    const { job, host, journal } = this.#context;
-    if (this.#questions > 0 || journal.hasEnded || journal.stateOf(this.#call.key) !== 'asking') return;
-    const tool = `the tool '${this.#call.tool}' of job ${job.id}`;
-    host.currentRun().warn(`has run ${tool} without the approval that it had asked for: decide in a step whether it asks`);
   }
 
   async #work(work: () => unknown): Promise<unknown> {
@@ -201,19 +207,6 @@ export async function runToEnd(result: unknown): Promise<unknown> {
   const parts: unknown[] = [];
   for await (const part of result) parts.push(part);
   return parts;
-}
-
-/** Words a failure that follows the tool's effect. After an error, the model would call the tool again. */
-export function lostResult({ host }: TurnContext, tool: string, error: unknown): string {
-  const reason = Object(error).message ?? error;
-  host.currentRun().warn(`has done the work of the tool '${tool}', but has lost its result: ${reason}`);
-  return `The tool was completed, but its result is lost: ${reason}`;
-}
-
-function asJson(result: unknown): unknown {
-  const text = JSON.stringify(result, withoutLoss) ?? 'null';
-  if (Buffer.byteLength(text) > LOADED_BYTES) throw new RangeError('it is too large');
-  return JSON.parse(text);
 }
 
 function withoutLoss(this: Record<string, unknown>, key: string, value: unknown): unknown {

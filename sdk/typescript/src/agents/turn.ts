@@ -9,6 +9,8 @@ import { lowerRecall, retell } from './recall.js';
 import { CallScope, currentScope } from './scope.js';
 import type { AgentReply, Turn } from './types.js';
 
+const SILENT = 'The turn has ended without having said anything: let the loop run until the model answers, and pass its text to say()';
+
 const running = new AsyncLocalStorage<Turn>();
 
 /** Returns the turn of the calling code. So a tool learns the `group`, or asks, sleeps and joins with the `job`. */
@@ -42,15 +44,14 @@ export class TurnRun<Message> {
 
   /** Gives the last text that the model has said. */
   async answer(reply: AgentReply<Message>): Promise<string> {
-    const { job, host, journal } = this.#context;
+    const { job, journal } = this.#context;
     const messages = await this.#messagesOf(reply);
     this.#scope.models.checkLast();
     if (!Array.isArray(messages)) {
       throw new PermanentError('invalid-value', 'The reply of an agent must return an array of its new messages, or nothing');
     }
+    if (!this.#scope.models.lastText) throw new PermanentError('empty-answer', SILENT);
     await job.step('finish turn', () => journal.finish(messages));
-    if (this.#scope.models.wasSilent)
-      host.currentRun().warn(`has an empty result, since its model said nothing: a plain loop must pass the text to say()`);
     return this.#scope.models.lastText;
   }
 

@@ -144,7 +144,7 @@ export class StepRun {
 
   /** Is false if an error inside the calling step is final, so that another try would work beside its fallback. */
   mayRepeatCaller(): boolean {
-    const step = this.#outer().findLast(({ isOver }) => !isOver);
+    const step = this.callingStep();
     return !(step && this.#errors.hasFinalErrorInside(step));
   }
 
@@ -226,8 +226,16 @@ export class StepRun {
     this.#warnings.tell(clause);
   }
 
+  callingStep(): RunOperation | undefined {
+    return this.#outer().findLast(({ isOver }) => !isOver);
+  }
+
+  hasOpenInside(step: RunOperation): boolean {
+    return this.#order.open.inside(step).length > 0;
+  }
+
   emittingStep(): PartSource {
-    const step = this.#outer().findLast(({ isOver }) => !isOver);
+    const step = this.callingStep();
     return { step: step?.stored, stepTry: step?.number };
   }
 

@@ -2,6 +2,7 @@ import { Buffer } from 'node:buffer';
 import type { TurnHost, TurnNote, TurnRequest, TurnStart } from '../agents/host.js';
 import { type Conversation, decodeTurn, type EncodedTurn, type ToolCallInfo, type TurnInfo } from '../conversations.js';
 import { PermanentError } from '../errors.js';
+import type { QuestionStore } from '../flows.js';
 import { nextTurn, type StepRun } from '../run/run.js';
 
 const ARGUMENTS_LENGTH = 500;
@@ -30,6 +31,7 @@ export class FakeConversation implements Conversation {
 
 /** Keeps the turn of one fake job. Its pauses take no time. */
 export class FakeTurnHost implements TurnHost {
+  readonly questions: QuestionStore;
   readonly currentRun: () => StepRun;
   isRefused = false;
   readonly #job: string;
@@ -43,10 +45,11 @@ export class FakeTurnHost implements TurnHost {
   #loweredRecall: number | undefined;
   #messages: string | undefined;
 
-  constructor(job: string, conversation: FakeConversation | undefined, currentRun: () => StepRun) {
+  constructor(job: string, conversation: FakeConversation | undefined, questions: QuestionStore, currentRun: () => StepRun) {
     this.#job = job;
     this.#group = conversation?.group;
     this.#conversation = (conversation && stored.get(conversation)) ?? [];
+    this.questions = questions;
     this.currentRun = currentRun;
   }
 

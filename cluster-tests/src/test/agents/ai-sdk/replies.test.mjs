@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { customProvider, Output, ToolLoopAgent, tool } from 'ai';
+import { customProvider, Output, streamText, ToolLoopAgent, tool, wrapLanguageModel } from 'ai';
+import { MockLanguageModelV4 } from 'ai/test';
 import { agent, approve, currentTurn } from 'unibus/agents';
 import { replies, subagent } from 'unibus/agents/ai-sdk';
 import { FakeConversation, FakeJob } from 'unibus/testing';
@@ -131,7 +132,7 @@ test('the settings of a ToolLoopAgent keep their prepareCall', async () => {
 
 test('a silent stream is asked again, and the other time-outs end an attempt or a tool', async () => {
   const silent = (...parts) => ({ stream: new ReadableStream({ start: (source) => parts.map((part) => source.enqueue(part)) }) });
-  const stalling = scriptedModel(silent(), silent({ type: 'text-start', id: 'text' }), streams(CALL, finish), streams(finish));
+  const stalling = scriptedModel(silent(), silent({ type: 'text-start', id: 'text' }), streams(CALL, finish), says('Late.'));
   const waits = pays((_, { abortSignal }) => once(abortSignal, 'abort').then(() => abortSignal.reason.name));
 
   await run({ model: stalling, tools: waits, timeout: { firstChunkMs: 200, chunkMs: 200, toolMs: 20 } });
@@ -140,36 +141,134 @@ test('a silent stream is asked again, and the other time-outs end an attempt or 
   for (const timeout of [20, { stepMs: 20 }]) await assert.rejects(run({ model: scriptedModel(silent()), timeout }), { code: 'timeout' });
 });
 
-test('a model that refuses a file gets a note, and a large file or result leaves the history whole', async () => {
+test('a refused file fails its own turn, and is a note in later ones', async () => {
   const conversation = new FakeConversation();
-  const model = scriptedModel(
-    says('One.'),
-    streams({ type: 'error', error: { statusCode: 400 } }),
-    calls('pay', {}),
-    says('Two.'),
-    says('Three.'),
-  );
+  const refusal = () => streams({ type: 'error', error: Object.assign(new Error('Bad file'), { statusCode: 400 }) });
+  const model = scriptedModel(says('Seen.'), refusal(), refusal(), refusal(), says('Gone.'));
+  const image = () => new FakeJob({ type: 'image/png', data: new Uint8Array(10) }, { conversation });
+
+  await run({ model }, image());
+  await assert.rejects(run({ model }, image()), { name: 'PermanentError', code: 'model-refused' });
+  assert.equal(await run({ model }, new FakeJob('And?', { conversation })), 'Gone.');
+
+  const prompts = model.doStreamCalls.map(({ prompt }) => JSON.stringify(prompt));
+  assert.match(prompts[2], /the model has refused it.*image\/png/);
+  assert.match(prompts[4], /the model has refused it/);
+});
+
+test('a large file or result leaves the history whole', async () => {
+  const conversation = new FakeConversation();
+  const model = scriptedModel(says('One.'), calls('pay', {}), says('Two.'), says('Three.'));
   const settings = { model, tools: pays(() => 'x'.repeat(190_000)) };
 
   for (const content of ['a'.repeat(20_000), { type: 'image/png', data: new Uint8Array(2_000_000) }, 'And?']) {
     await run(settings, new FakeJob(content, { conversation }));
   }
 
-  const prompts = model.doStreamCalls.map(({ prompt }) => JSON.stringify(prompt));
-  assert.match(prompts[2], /the model has refused it/);
-  assert.match(prompts[4], /a{20000}.*too large to be remembered.*too large to be remembered/);
-  assert.ok(prompts[4].length < 30_000);
+  const prompt = JSON.stringify(model.doStreamCalls[3].prompt);
+  assert.match(prompt, /a{20000}.*too large to be remembered.*too large to be remembered/);
+  assert.ok(prompt.length < 30_000);
 });
 
-test('a subagent keeps its calls although its input changes, and its text is not shown', async () => {
+test('a wrapped model is refused until its user says whether it streams, and then its guard runs', async () => {
+  const answer = { ...finish, content: [{ type: 'text', text: 'Card 4111' }], response: { body: 'Card 4111' }, warnings: [] };
+  const wrapGenerate = async ({ doGenerate }) => ({ ...(await doGenerate()), content: [{ type: 'text', text: 'Hidden' }] });
+  const middleware = { wrapGenerate, wrapStream: async () => says('Streamed') };
+  const model = wrapLanguageModel({ model: new MockLanguageModelV4({ doGenerate: answer }), middleware });
+  const job = new FakeJob('');
+
+  assert.throws(() => replies({ model }), { code: 'agent-unsupported', message: /stream: false/ });
+  assert.throws(() => subagent(new ToolLoopAgent({ model })), { code: 'agent-unsupported' });
+  for (const settings of [() => ({ model }), { model: scriptedModel(), prepareStep: () => ({ model }) }])
+    await assert.rejects(run(settings), { code: 'agent-unsupported' });
+  assert.equal((await new FakeJob('').run(agent(replies({ model }, { stream: true })))).text, 'Streamed');
+  assert.equal((await job.run(agent(replies({ model }, { stream: false })))).text, 'Hidden');
+  assert.doesNotMatch(JSON.stringify(job.steps), /Card 4111/);
+});
+
+test('each callback is called as often as without a turn, also that of a subagent', async () => {
+  const names = ['onStart', 'onStepStart', 'onChunk', 'onLanguageModelCallEnd', 'onToolExecutionStart', 'onToolExecutionEnd', 'onStepEnd'];
+  const watched = (events, pay) => ({
+    model: scriptedModel(streams(CALL, { ...CALL, toolCallId: 'other' }, finish), calls('pay', {}), says('Paid.')),
+    tools: pays(pay, { onInputAvailable: () => events.push('onInputAvailable') }),
+    stopWhen: () => false,
+    ...Object.fromEntries([...names, 'onEnd'].map((name) => [name, ({ chunk }) => void events.push(`${name} ${chunk?.type}`)])),
+  });
+  const [alone, outer, inner] = [[], [], []];
+  const billing = subagent(watched(inner, () => approve('Pay?')));
+  const job = () => {
+    const made = new FakeJob('');
+    for (const _ of [1, 2, 3, 4]) made.answer('pay', 'Approve');
+    return made;
+  };
+
+  await streamText({ ...watched(alone, () => 'Paid'), prompt: 'Pay' }).consumeStream();
+  await run(
+    watched(outer, () => approve('Pay?')),
+    job(),
+  );
+  await run(
+    { model: scriptedModel(calls('pay', {}), says('Done.')), tools: pays(() => billing('Pay').then(() => approve('Sure?'))) },
+    job(),
+  );
+
+  assert.deepEqual([outer.sort(), inner.sort()], [alone.sort(), alone]);
+});
+
+test('the end of a failed attempt does not stand in for the end of the turn', async () => {
+  const ends = [];
+  const model = scriptedModel(calls('pay', {}), streams({ type: 'error', error: new Error('No key') }), says('Paid.'));
+  const settings = { model, tools: pays(() => 'Paid'), onError: () => ends.push('error'), onEnd: ({ text }) => ends.push(text) };
+  const job = new FakeJob('');
+
+  await assert.rejects(run(settings, job), /No key/);
+  await run(settings, job);
+
+  assert.deepEqual([ends[0], ends.at(-1)], ['error', 'Paid.']);
+});
+
+test('a subagent keeps its calls, and its text is not shown', async () => {
   const billing = subagent({ model: scriptedModel(calls('pay', {}), says('Paid.')), tools: pays(() => approve('Pay?')) });
   const model = scriptedModel(calls('pay', {}), says('Done.'));
   const job = new FakeJob('');
   job.answer('pay', 'Approve');
 
-  await run({ model, tools: pays(() => billing([{ role: 'user', content: `${performance.now()}` }])) }, job);
+  await run({ model, tools: pays(() => billing([{ role: 'user', content: 'Pay' }])) }, job);
 
   assert.deepEqual([lastResults(model), job.emitted.map(({ text }) => text)], [['Paid.'], ['Done.']]);
+});
+
+test('a subagent whose input has changed neither takes nor repeats the calls of another', async () => {
+  const inner = scriptedModel(calls('pay', {}), says('Paid.'));
+  const billing = subagent({ model: inner, tools: pays(() => approve('Pay?')) });
+  const job = new FakeJob('');
+  job.answer('pay', 'Approve');
+  const settings = { model: scriptedModel(calls('pay', {}), says('Done.')), tools: pays(() => billing(`Order ${job.asked.length}`)) };
+
+  await assert.rejects(run(settings, job), { code: 'replay-diverged' });
+  assert.equal(inner.doStreamCalls.length, 1);
+});
+
+test('a tool that has gone on after a failed subagent does not run it again', async () => {
+  const booked = [];
+  const booker = (hotel, ...script) => {
+    const model = scriptedModel(...script, calls('pay', {}), says(hotel));
+    return subagent({ model, instructions: hotel, tools: pays(() => approve(`Pay ${hotel}?`).then(() => booked.push(hotel))) });
+  };
+  const [north, south] = [booker('north', streams({ type: 'error', error: { statusCode: 400 } })), booker('south')];
+  const model = scriptedModel(calls('pay', {}), says('Done.'));
+  const job = new FakeJob('');
+  job.answer('pay', 'Approve');
+
+  await run({ model, tools: pays(() => north('A room').catch(() => south('A room'))) }, job);
+
+  assert.deepEqual([lastResults(model), booked, job.asked.length], [['south'], ['south'], 1]);
+});
+
+test('an error of toModelOutput fails the job without its text', async () => {
+  const tools = pays(() => 'Paid', { toModelOutput: () => assert.fail('hunter2') });
+
+  await assert.rejects(run({ model: scriptedModel(calls('pay', {})), tools }), { code: 'invalid-value', message: /^(?!.*hunter2)/ });
 });
 
 test('a subagent ends with the time of its tool, and the error of a tool stays among its results', async () => {
@@ -177,7 +276,7 @@ test('a subagent ends with the time of its tool, and the error of a tool stays a
   const model = scriptedModel(calls('pay', {}), says('Too late.'));
   const stopWhen = ({ steps }) => /^Error: .*toolMs/.test(steps[0].toolResults[0].output);
 
-  assert.equal(await run({ model, stopWhen, tools: pays(() => billing('Pay')), timeout: { toolMs: 50 } }), '');
+  await assert.rejects(run({ model, stopWhen, tools: pays(() => billing('Pay')), timeout: { toolMs: 50 } }), { code: 'empty-answer' });
 });
 
 test('what cannot be durable is refused by name', async () => {

@@ -10,6 +10,7 @@ const reply = replies({
   onStepEnd: ({ staticToolCalls }) => console.log(staticToolCalls[0]?.input.order.toFixed()),
 });
 agent(reply);
+agent(replies({ model: 'any', tools: { lookup } }, { stream: false }));
 agent(replies({ model: 'any', output: Output.json() }));
 agent(replies(new ToolLoopAgent({ model: 'any', tools: { lookup } })));
 agent(replies((turn) => ({ model: 'any', tools: { lookup }, instructions: turn.group ?? '', output: Output.json(), timeout: 1000 })));

@@ -86,7 +86,7 @@ const toModelOutput = ({ output }) => ({
   value: [{ type: 'file', mediaType: 'image/png', data: { type: 'data', data: output } }],
 });
 
-/** Each row has a function that makes its agent. `says` is a pattern for its warning or refusal, and `questions` their number if not 1. */
+/** Each row has a function that makes its agent. `says` is a pattern for its refusal, and `questions` their number if not 1. */
 const ROWS = {
   'tools with an approval': [(r) => r.settings([LOOK, PAY, DONE])],
   'reasoning items and thought signatures': [
@@ -138,7 +138,7 @@ const ROWS = {
   ],
   'a sub-agent that asks and is not durable': [
     (r) => r.delegating(() => r.inner([PAY, DONE], false)('Refund')),
-    { says: "asks in the tool 'use' after it has called a model outside a step" },
+    { says: "an approval in the tool 'use' after a model's call" },
   ],
   'plain functions as tools': [(r) => r.using(() => r.log('used') ?? { hour: 3 })],
   'an error of a tool': [
@@ -154,16 +154,13 @@ const ROWS = {
   'token usage in a callback': [
     (r) => r.settings([LOOK, PAY, DONE], { onEnd: ({ totalUsage }) => r.log(totalUsage), onAbort: () => r.log('aborted') }),
   ],
-  'token usage in a hook of each step': [
-    (r) => r.settings([PAY, DONE], { onStepEnd: () => r.log('counted') }),
-    { says: 'calls onStepEnd again' },
-  ],
+  'token usage in a hook of each step': [(r) => r.settings([PAY, DONE], { onStepEnd: ({ usage }) => r.log(usage) })],
   'a model that a hook or a node calls': [
     (r) =>
       r.settings([PAY, DONE], {
         prepareStep: async () => ({ instructions: await ai.streamText({ model: r.model(DONE), prompt: 'Plan' }).text }),
       }),
-    { says: 'calls a model in prepareStep' },
+    { says: "a model's call in prepareStep" },
   ],
   "a model's time-out": [(r) => r.settings([PAY, DONE], { timeout: { totalMs: 60_000, chunkMs: 60_000, toolMs: 60_000 } })],
   '`ToolLoopAgent`': [

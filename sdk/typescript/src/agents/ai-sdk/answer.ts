@@ -1,17 +1,18 @@
 // biome-ignore lint/suspicious/noTsIgnore: the error exists only where the AI SDK is not installed
 // @ts-ignore The AI SDK is the user's. Without it, its types are `any`.
-import { isStepCount, streamText, ToolLoopAgent, wrapLanguageModel } from 'ai';
+import { isStepCount, simulateStreamingMiddleware, streamText, ToolLoopAgent, wrapLanguageModel } from 'ai';
 import { JobSleep, PermanentError } from '../../errors.js';
 import { ignore } from '../../waiting.js';
 import { STRUCTURED_STEP } from '../host.js';
 import { unsupported } from '../problems.js';
 import type { CallScope } from '../scope.js';
 import type { Turn } from '../types.js';
+import { DurableCallbacks } from './callbacks.js';
 import { DurableCalls, timeoutOf } from './calls.js';
 import { TimeLimit, timeoutsOf } from './limits.js';
 import type { Message } from './messages.js';
 import { runHook } from './repeats.js';
-import { checkSettings, type Settings, type StepSettings } from './settings.js';
+import { checkModel, checkSettings, type Settings, type StepSettings } from './settings.js';
 
 const MAX_MODEL_CALLS = 100;
 
@@ -28,18 +29,22 @@ export class Answer {
   readonly #turn: Turn;
   readonly #scope: CallScope;
   readonly #calls: DurableCalls;
+  readonly #callbacks: DurableCallbacks;
+  readonly #stream: boolean | undefined;
   readonly #total: TimeLimit;
   readonly #step: TimeLimit;
   readonly #signal: AbortSignal;
   #prepared: Settings = {};
 
-  constructor(turn: Turn, scope: CallScope) {
+  constructor(turn: Turn, scope: CallScope, stream: boolean | undefined) {
+    this.#stream = stream;
     this.#turn = turn;
     this.#scope = scope;
     this.#calls = new DurableCalls(turn, scope);
     this.#total = new TimeLimit(scope.context.journal);
     this.#step = new TimeLimit(scope.context.journal);
     this.#signal = AbortSignal.any([turn.job.signal, scope.call?.signal ?? turn.job.signal, this.#total.signal, this.#step.signal]);
+    this.#callbacks = new DurableCallbacks(scope, this.#signal);
   }
 
   /** Continues the messages. It gives the new ones, and the last text or the structured answer as JSON. */
@@ -66,7 +71,7 @@ export class Answer {
     const { isLoopAgent, options, prepareCall, onAbort } = settings;
     const own = {
       onError: ignore, // its default prints the error that the turn throws
-      ...settings,
+      ...this.#callbacks.wrap(settings, { ignoresErrors: true }),
       isLoopAgent: undefined,
       options: undefined,
       stopWhen: settings.stopWhen ?? (isLoopAgent ? undefined : isStepCount(MAX_MODEL_CALLS)),
@@ -77,7 +82,7 @@ export class Answer {
     const prepare = async (given: Settings) => {
       const prepared = (await runHook('prepareCall', () => prepareCall?.(given))) ?? given;
       checkSettings({ ...prepared, prompt: undefined, messages: undefined });
-      return this.#durable(prepared);
+      return this.#durable(this.#callbacks.wrap(prepared, { ignoresErrors: true }));
     };
     return (await new ToolLoopAgent({ ...own, prepareCall: prepare } as never).stream({ ...call, options } as never)) as never;
   }
@@ -86,7 +91,7 @@ export class Answer {
     this.#prepared = settings;
     this.#calls.timeouts = timeoutsOf(settings.timeout);
     this.#total.start('totalMs', this.#calls.timeouts.totalMs);
-    const tools = this.#calls.wrapTools(settings.tools ?? {});
+    const tools = this.#calls.wrapTools(settings.tools ?? {}, this.#callbacks);
     return { ...settings, tools, prepareStep: (step) => this.#prepareStep(step), timeout: undefined, maxRetries: 0 };
   }
 
@@ -96,7 +101,9 @@ export class Answer {
     const changes = await runHook('prepareStep', () => this.#prepared.prepareStep?.(step));
     const model = changes?.model ?? step.model;
     if (typeof model === 'string') throw unsupported("a model's name from prepareStep", 'return the model itself');
-    return { ...changes, model: wrapLanguageModel({ model, middleware: { wrapStream: this.#calls.wrapStream } } as never) };
+    checkModel(model, this.#stream);
+    const middleware = [{ wrapStream: this.#calls.wrapStream }, ...(this.#stream === false ? [simulateStreamingMiddleware()] : [])];
+    return { ...changes, model: wrapLanguageModel({ model, middleware } as never) };
   }
 
   async #textOf(result: Result): Promise<string> {

@@ -1,10 +1,11 @@
-import { CallError } from '../../errors.js';
+import { CallError, PermanentError } from '../../errors.js';
 import { isAsyncIterable } from '../../incoming.js';
 import { REFUSED_FILE } from '../attachments.js';
-import { mayRefuseFiles } from '../problems.js';
+import { isContextTooLong, mayRefuseFiles } from '../problems.js';
 import { type CallScope, currentScope } from '../scope.js';
-import { failedWorks, lostResult, runToEnd } from '../tools.js';
+import { failedWorks, runToEnd } from '../tools.js';
 import type { Say, Turn } from '../types.js';
+import type { DurableCallbacks } from './callbacks.js';
 import { TimeLimit, type Timeouts, until } from './limits.js';
 import { hasFiles, type Message, withoutFiles } from './messages.js';
 import { type Part, play, record } from './recording.js';
@@ -40,24 +41,32 @@ export class DurableCalls {
     return { stream: play(this.#lastResponse) };
   };
 
-  wrapTools(tools: Record<string, Tool>): Record<string, Tool> {
-    return Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, tool.execute ? this.#wrapTool(name, tool) : tool]));
+  wrapTools(tools: Record<string, Tool>, callbacks: DurableCallbacks): Record<string, Tool> {
+    const wrap = (name: string, tool: Tool) => callbacks.wrap(tool.execute ? this.#wrapTool(name, tool) : tool, { ignoresErrors: false });
+    return Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, wrap(name, tool)]));
   }
 
-  /** Asks again with notes in place of the files that the model may have refused: first those of the history, and then all. */
+  /** Asks again with notes in place of the files of earlier turns, if the model may have refused those. */
   async #respond({ model, params }: ModelCall, say: Say): Promise<Part[]> {
-    for (let { prompt } = params; ; ) {
+    const end = this.#endOfHistory(params.prompt);
+    const own = params.prompt.slice(end);
+    for (let earlier = params.prompt.slice(0, end); ; earlier = withoutFiles(earlier, REFUSED_FILE)) {
       try {
-        const parts = await this.#record({ model, params: { ...params, prompt } }, say);
-        if (prompt !== params.prompt) this.#scope.context.host.currentRun().warn('has given its model notes in place of refused files');
-        return parts;
-      } catch (error) {
-        if (!(hasFiles(prompt) && mayRefuseFiles(error))) throw error;
-        const start = prompt.findLastIndex(({ role }) => role === 'user');
-        const end = hasFiles(prompt.slice(0, start)) ? start : prompt.length;
-        prompt = [...withoutFiles(prompt.slice(0, end), REFUSED_FILE), ...prompt.slice(end)];
+        return await this.#record({ model, params: { ...params, prompt: [...earlier, ...own] } }, say);
+      } catch (cause) {
+        if (!mayRefuseFiles(cause)) throw cause;
+        if (hasFiles(earlier)) continue;
+        if (!hasFiles(own) || isContextTooLong(cause) || this.#scope.call) throw cause;
+        throw new PermanentError('model-refused', 'The model has refused a request with a file of this turn: send another file', { cause });
       }
     }
+  }
+
+  /** Allows for a `prepareStep` that drops earlier messages, or adds one of the user. An inner agent has no earlier turns. */
+  #endOfHistory(prompt: Message[]): number {
+    const start = prompt.findIndex(({ role }) => role !== 'system');
+    const lastOfUser = prompt.findLastIndex(({ role }) => role === 'user');
+    return this.#scope.call ? 0 : Math.max(0, Math.min(start + this.#turn.history.length, lastOfUser));
   }
 
   async #record({ model, params }: ModelCall, say: Say): Promise<Part[]> {
@@ -120,7 +129,7 @@ export class DurableCalls {
     try {
       return tool.toModelOutput ? await tool.toModelOutput({ toolCallId: call.toolCallId, input, output }) : output;
     } catch (error) {
-      return lostResult(this.#scope.context, name, error);
+      return await running?.loseResult(error);
     }
   }
 }

@@ -9,8 +9,8 @@ import { currentTurn } from '../turn.js';
 import type { Turn } from '../types.js';
 import { Answer } from './answer.js';
 import { remembered, userMessage } from './messages.js';
-import { runHook, warnOfCallbacks, watchForRepeatedCalls } from './repeats.js';
-import { checkSettings, type RefusedSetting, type Settings } from './settings.js';
+import { runHook, watchForRepeatedCalls } from './repeats.js';
+import { checkModel, checkSettings, type RefusedSetting, type Settings } from './settings.js';
 
 /** The settings of `streamText`, without those that a turn provides or does not support. */
 export type ReplySettings<Tools extends ToolSet = ToolSet> = Omit<Parameters<typeof streamText<Tools>>[0], RefusedSetting>;
@@ -26,18 +26,30 @@ export type SettingsOfTurn<Tools extends ToolSet = ToolSet> = (
   turn: Turn<ModelMessage>,
 ) => AgentSettings<Tools> | PromiseLike<AgentSettings<Tools>>;
 
+export interface ReplyOptions {
+  /**
+   * Says whether the model is called as by `streamText`, which runs `wrapStream` of its middleware, or as by `generateText`,
+   * which runs `wrapGenerate`. A model with a middleware needs this option. Others stream by default.
+   */
+  stream?: boolean | undefined;
+}
+
 /** Makes the reply of an `agent` from settings with an `output`, from a `ToolLoopAgent`, or from a function of the turn. */
 export function replies<Tools extends ToolSet>(
   source: AgentSettings<Tools> | SettingsOfTurn<Tools>,
+  options?: ReplyOptions,
 ): (turn: Turn<ModelMessage>) => Promise<ModelMessage[]>;
 /**
- * Makes the reply of an `agent` from the settings of `streamText`, for version 7 of the AI SDK. Each call of the model or of a tool
- * becomes a step, but callbacks run again in each replay. Without `stopWhen`, the model is called until it answers, up to 100 times.
+ * Makes the reply of an `agent` from the settings of `streamText`, for version 7 of the AI SDK. Each call of the model, of a tool
+ * or of a callback becomes a step. Without `stopWhen`, the model is called until it answers, up to 100 times.
  * With `output`, the job's result is that value as JSON. It throws `agent-unsupported` for a setting or a tool that cannot be durable.
  */
-export function replies<Tools extends ToolSet>(settings: ReplySettings<Tools>): (turn: Turn<ModelMessage>) => Promise<ModelMessage[]>;
-export function replies(source: unknown): (turn: Turn<ModelMessage>) => Promise<ModelMessage[]> {
-  const answer = answering(source);
+export function replies<Tools extends ToolSet>(
+  settings: ReplySettings<Tools>,
+  options?: ReplyOptions,
+): (turn: Turn<ModelMessage>) => Promise<ModelMessage[]>;
+export function replies(source: unknown, options?: ReplyOptions): (turn: Turn<ModelMessage>) => Promise<ModelMessage[]> {
+  const answer = answering(source, options);
   const reply = async (turn: Turn<ModelMessage>) => {
     const prompt = userMessage(turn);
     const { messages, mostBytes } = await answer(turn, [...turn.history, prompt]);
@@ -53,8 +65,9 @@ export function replies(source: unknown): (turn: Turn<ModelMessage>) => Promise<
  */
 export function subagent<Tools extends ToolSet>(
   source: AgentSettings<Tools> | SettingsOfTurn<Tools>,
+  options?: ReplyOptions,
 ): (prompt: string | readonly ModelMessage[]) => Promise<string> {
-  const answer = answering(source);
+  const answer = answering(source, options);
   return async (prompt) => {
     if (!currentScope()?.call) throw new TypeError('A subagent works only inside a tool of a turn: for the turn itself, use replies');
     const messages = typeof prompt === 'string' ? [{ role: 'user', content: prompt }] : prompt;
@@ -62,10 +75,11 @@ export function subagent<Tools extends ToolSet>(
   };
 }
 
-function answering(source: unknown) {
+function answering(source: unknown, { stream }: ReplyOptions = {}) {
+  if (![true, false, undefined].includes(stream)) throw new TypeError(`The option stream is true or false, not ${stream}`);
   watchForRepeatedCalls();
   const fixed = typeof source === 'function' ? undefined : checkSettings(source);
-  let hasWarned = false;
+  if (fixed) checkModel(fixed.model, stream);
   return async (turn: Turn, messages: readonly unknown[]) => {
     const outer = currentScope();
     if (!outer) throw new TypeError('No turn is running: give this reply to agent()');
@@ -73,7 +87,7 @@ function answering(source: unknown) {
     const settings: Settings = fixed ?? checkSettings(await runHook('the function for its settings', () => make(turn)));
     const { id, instructions, system, tools = {} } = settings;
     const scope = outer.call ? await outer.beginAgent(JSON.stringify([id, instructions, system, Object.keys(tools), messages])) : outer;
-    if (!hasWarned && scope.context.journal.isReplay) hasWarned = warnOfCallbacks(scope, settings);
-    return { ...(await new Answer(turn, scope).run(settings, messages)), mostBytes: scope.context.mostBytes };
+    scope.context.journal.check();
+    return { ...(await new Answer(turn, scope, stream).run(settings, messages)), mostBytes: scope.context.mostBytes };
   };
 }

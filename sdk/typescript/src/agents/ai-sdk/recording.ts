@@ -16,6 +16,8 @@ export interface Part {
   timestamp?: Date | string;
   finishReason?: { unified: string; raw?: string };
   error?: unknown;
+  headers?: unknown;
+  body?: unknown;
 }
 
 const ABORTS = ['error', 'abort', 'aborted', 'failed', 'insufficient_system_resource'];
@@ -27,7 +29,7 @@ export async function record(stream: AsyncIterable<Part>, say: Say): Promise<Par
   for await (const part of stream) {
     checkPart(part);
     if (part.type === 'text-delta') await say(part.delta ?? '');
-    if (!UNSTORED.includes(part.type)) append(parts, part);
+    if (!UNSTORED.includes(part.type)) append(parts, part.type === 'response-metadata' ? withoutRawResponse(part) : part);
   }
   const calls = parts.filter(({ type, providerExecuted }) => type === 'tool-call' && !providerExecuted);
   invalidateIfCut(calls, finishOf(parts));
@@ -48,6 +50,11 @@ function checkPart({ type, error }: Part): void {
   if (type === 'error') throw error;
   if (type === 'file' || type === 'reasoning-file') throw unsupported('files that the model generates', 'make and store them in a tool');
   if (type === 'tool-approval-request') throw unsupported("approvals for a provider's tool", 'call approve() in a tool of your own');
+}
+
+/** A simulated stream passes on the provider's headers and body, which no guard has seen. */
+function withoutRawResponse({ headers: _headers, body: _body, ...part }: Part): Part {
+  return part;
 }
 
 /** Joins neighbouring deltas, so that a long answer fits into a step. */

@@ -7,6 +7,9 @@ const RETRIES = 'leave it out, since the turn waits for a busy model';
 const APPROVAL = 'call approve() inside the tool';
 const EXECUTE = 'add that function, which can ask a person with currentTurn().job.ask. For a final answer, set output instead';
 const REPAIR = 'leave it out, so that the model gets the error and calls again';
+const SAY_STREAM =
+  'only one kind of its guards can run, so give replies or subagent the second argument { stream: true } for wrapStream, ' +
+  'or { stream: false } for wrapGenerate';
 
 const REFUSED = {
   prompt: FROM_TURN,
@@ -25,6 +28,7 @@ const REFUSED = {
 export type RefusedSetting = keyof typeof REFUSED;
 
 export interface Settings {
+  model?: unknown;
   tools?: Record<string, Tool>;
   id?: unknown;
   instructions?: unknown;
@@ -54,6 +58,13 @@ export interface Tool {
   isProviderExecuted?: boolean;
   execute?(input: unknown, call: ToolCall): unknown;
   toModelOutput?(call: { toolCallId: string; input: unknown; output: unknown }): unknown;
+}
+
+/** Refuses a model that may have a middleware, which the AI SDK hides. A provider's own model is an instance of a class. */
+export function checkModel(model: unknown, stream: boolean | undefined): void {
+  if (stream === undefined && typeof model === 'object' && Object.getPrototypeOf(model) === Object.prototype) {
+    throw unsupported('a wrapped model without the option stream', SAY_STREAM);
+  }
 }
 
 export function checkSettings(given: unknown): Settings {
