@@ -21,6 +21,6 @@ public final class EchoBot {
 
     /** Misses nothing in a room with history: neither what was said before it joined, nor while it was down. */
     private static From start(BusRoom room) {
-        return room.info().policy().history().isPresent() ? From.saved("echo").orElse(From.beginning()) : From.now();
+        return room.info().policy().history().isPresent() ? From.saved("echo") : From.now();
     }
 }

@@ -9,7 +9,7 @@ import unibus
 async def main() -> None:
     async with unibus.connect() as bus:
         room = await bus.room(sys.argv[1])
-        async with room.subscribe(saved="follow", start="beginning") as messages:
+        async with room.subscribe(saved="follow") as messages:
             async for message in messages:
                 print(message.text, flush=True)
 

@@ -147,7 +147,8 @@ class CallsTest(BusTest):
             async for _ in parts:
                 break
             await handler.ended.wait()
-            self.assertIsNone(await anext(parts, None))
+            with self.fails("cancelled", "ended early"):
+                await anext(parts, None)
 
     @asynchronous
     async def test_deadline_cancels_the_handler(self) -> None:

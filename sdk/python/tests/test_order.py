@@ -89,6 +89,13 @@ class ReadTest(BusTest):
             self.assertEqual([each.text for each in await asyncio.gather(*(messages.next() for _ in "abc"))], list("abc"))
             await messages.aclose()
 
+    def test_blocking_stream_that_was_left_does_not_seem_complete(self) -> None:
+        changes = FakeValues({"a": 1}).blocking.watch()
+        for _ in changes:
+            break
+        with self.fails("cancelled", "`with`"):
+            list(changes)
+
     def test_interrupted_blocking_read_leaves_its_value(self) -> None:
         def interrupt(outcome: Any, loop: object) -> None:
             outcome.get()

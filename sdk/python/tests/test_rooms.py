@@ -3,7 +3,7 @@ import random
 from datetime import datetime, timedelta, timezone
 
 import unibus
-from tests.harness import TIMEOUT, BusTest, asynchronous
+from tests.harness import TIMEOUT, BusTest, asynchronous, eventually
 
 
 class MessagesTest(BusTest):
@@ -61,6 +61,24 @@ class MessagesTest(BusTest):
             await anext(messages, None)
 
     @asynchronous
+    async def test_stream_that_was_left_does_not_seem_complete_to_a_later_loop(self) -> None:
+        room = await self.alice.create_room()
+
+        async def collect(stream: unibus.Stream[unibus.Message]) -> list[str]:
+            return [message.text async for message in stream]
+
+        timed_out, broken = await room.subscribe(), await room.subscribe()
+        with self.assertRaises(asyncio.TimeoutError):
+            await asyncio.wait_for(collect(timed_out), 0.01)
+        async with room.subscribe() as in_block:
+            await room.publish("first")
+        async for _ in broken:
+            break
+        for stream in (timed_out, broken, in_block):
+            with self.fails("cancelled", "async with"):
+                await collect(stream)
+
+    @asynchronous
     async def test_bad_input_is_refused_and_the_bus_goes_on(self) -> None:
         room = await self.alice.create_room()
         with self.fails("room-not-found"):
@@ -81,7 +99,7 @@ class HistoryTest(BusTest):
         return room
 
     async def first_unconfirmed(self, room: unibus.Room) -> str:
-        async for message in room.subscribe(saved="reader", start="beginning"):
+        async for message in room.subscribe(saved="reader"):
             return message.text
         raise AssertionError("the subscription has ended")
 
@@ -97,16 +115,36 @@ class HistoryTest(BusTest):
     @asynchronous
     async def test_clean_exit_confirms_the_last_message_and_no_other(self) -> None:
         room = await self.room_with("a", "b", "c")
-        async with room.subscribe(saved="reader", start="beginning") as messages:
+        async with room.subscribe(saved="reader") as messages:
             async for _ in messages:
                 break
         self.assertEqual(await self.first_unconfirmed(room), "b")
 
     @asynchronous
+    async def test_loss_is_raised_once_and_only_a_read_passes_it(self) -> None:
+        room = await self.alice.create_room(history=unibus.Retention(max_age=3600, max_bytes=2 << 20))
+        await (await room.subscribe(saved="reader")).aclose()
+        for _ in range(8):
+            await room.publish("x" * 400_000)
+        async with room.subscribe(saved="reader") as unread:
+            await eventually(lambda: bool(unread._exchange.items))
+        async with room.subscribe(saved="reader") as messages:
+            with self.fails("messages-lost", "expired unread"):
+                await messages.next()
+            self.assertTrue((await messages.next()).after_loss)
+        self.assertEqual((await self.first_unconfirmed(room))[0], "x")
+
+    @asynchronous
+    async def test_complete_stream_stays_complete(self) -> None:
+        async with (await self.room_with("a")).history() as messages:
+            self.assertEqual([message.text async for message in messages], ["a"])
+        self.assertEqual([message async for message in messages], [])
+
+    @asynchronous
     async def test_message_whose_code_raised_comes_again(self) -> None:
         room = await self.room_with("1", "0", "2")
         with self.assertRaises(ZeroDivisionError):
-            async with room.subscribe(saved="reader", start="beginning") as messages:
+            async with room.subscribe(saved="reader") as messages:
                 async for message in messages:
                     divmod(1, int(message.text))
         self.assertEqual(await self.first_unconfirmed(room), "0")

@@ -45,9 +45,15 @@ export function filesOf(gateway: Gateway, room: string): Files {
       }),
     get: async (name, to = '.', options = {}) =>
       (await request<{ path: string }>('files.get', { ...options, name, path: absolute(to) })).path,
-    async *read(name, options) {
-      const params = { signal: options?.signal, room, name };
-      for await (const part of new RequestedStream<Content>(gateway, 'files.read', params, 'stream')) yield part.data;
+    read(name, options) {
+      let parts: RequestedStream<Content> | undefined;
+      return {
+        // Each loop asks the stream, since a generator that was left would look complete.
+        async *[Symbol.asyncIterator]() {
+          parts ??= new RequestedStream<Content>(gateway, 'files.read', { signal: options?.signal, room, name }, 'stream');
+          for await (const part of parts) yield part.data;
+        },
+      };
     },
     async find(name, options) {
       const { safeName: _, ...file } = await request<StoredFile & { safeName?: string }>('files.get', { signal: options?.signal, name });

@@ -1,3 +1,4 @@
+import { UnibusError } from './errors.js';
 import type { Gateway, Receiver, StreamId } from './gateway.js';
 import { SavedPosition } from './position.js';
 import { ChangeWaits } from './waiting.js';
@@ -52,7 +53,19 @@ export class Inbox<T> implements Receiver {
   next(timeoutMs: number | undefined): Promise<IteratorResult<T, undefined> | undefined>;
   next(timeoutMs?: number): Promise<IteratorResult<T, undefined> | undefined> {
     const read = () => this.#waits.first(() => this.#take(), timeoutMs);
-    return this.#position ? this.#position.around(read) : read();
+    const position = this.#position;
+    if (!position) return read();
+    return position.around(read).then((result) => {
+      const loss = (result?.value as { loss?: string } | undefined)?.loss;
+      if (loss === undefined) return result;
+      position.confirmRead();
+      throw new UnibusError('messages-lost', loss);
+    });
+  }
+
+  /** Is false once all items were taken from a complete stream, or it was closed. */
+  get isUnfinished(): boolean {
+    return this.#outcome !== 'ended' || this.#items.length > 0;
   }
 
   confirm(): void {

@@ -16,7 +16,7 @@ export class SavedPosition {
 
   async around<R extends IteratorResult<unknown> | undefined>(read: () => Promise<R>): Promise<R> {
     this.#hasOverlapped ||= this.#openReads > 0;
-    this.#tell(this.#hasOverlapped ? this.#confirmed : this.#delivered);
+    this.confirmRead();
     this.#openReads++;
     try {
       const result = await read();
@@ -25,6 +25,11 @@ export class SavedPosition {
     } finally {
       this.#openReads--;
     }
+  }
+
+  /** Confirms what was read, unless reads have overlapped. */
+  confirmRead(): void {
+    this.#tell(this.#hasOverlapped ? this.#confirmed : this.#delivered);
   }
 
   confirm(): void {

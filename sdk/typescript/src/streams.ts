@@ -3,11 +3,15 @@ import type { Gateway, Lane, StreamId } from './gateway.js';
 import type { Around } from './hook.js';
 import { Inbox } from './inbox.js';
 import type { WithJson } from './json.js';
+import { StreamLoops } from './loops.js';
 import type { Abortable, Body, Content, Instance, Message } from './types.js';
 import { deferred, ignore, onAbort } from './waiting.js';
 import { decode, encodeBody, type Fields } from './wire.js';
 
-/** Values for one `for await` loop. They are kept until they are read. Leaving the loop closes the stream; aborting its signal makes it throw. */
+/**
+ * Values for one `for await` loop. They are kept until they are read. Leaving the loop closes the stream, and a later loop fails as
+ * `cancelled` unless the stream was complete. Aborting its signal makes it throw.
+ */
 export interface Stream<T> extends AsyncIterableIterator<T>, AsyncDisposable {
   /** Gives `undefined` if nothing comes within the time. The stream stays open, and loses nothing. */
   next(options: { timeoutMs: number }): Promise<IteratorResult<T, undefined> | undefined>;
@@ -19,7 +23,8 @@ export interface Stream<T> extends AsyncIterableIterator<T>, AsyncDisposable {
 /**
  * The messages of a room. With a saved position, a message is confirmed when the next is asked for. So the one at which a loop ends by
  * `throw`, `break` or `return` is delivered again, and an adapter that reads ahead, such as `Readable.from`, confirms too early.
- * Once two reads have overlapped, only {@link confirm} moves the position.
+ * Once two reads have overlapped, only {@link confirm} moves the position. In the place of lost messages, one read fails as
+ * `messages-lost`.
  */
 export interface Subscription extends Stream<WithJson<Message>> {
   /** Confirms the messages that were read. Call it before leaving a loop whose last message is done. */
@@ -54,6 +59,11 @@ export class RequestedStream<T> implements Stream<T> {
   readonly #opened = deferred();
   /** Settles when the stream is over, however that came about. */
   readonly #ended = deferred();
+  readonly #loops = new StreamLoops<T>({
+    read: () => this.#read(undefined) as Promise<IteratorResult<T, undefined>>,
+    isUnfinished: () => this.#inbox.isUnfinished,
+    close: () => this.close(),
+  });
   #isClosed = false;
   #hasResult = false;
   readonly #signal: AbortSignal | undefined;
@@ -118,13 +128,11 @@ export class RequestedStream<T> implements Stream<T> {
   next(options: { timeoutMs: number }): Promise<IteratorResult<T, undefined> | undefined>;
   next(): Promise<IteratorResult<T, undefined>>;
   next(options?: { timeoutMs: number }): Promise<IteratorResult<T, undefined> | undefined> {
-    // Nobody listens to the signal once the response has come, but items may be left.
-    return this.#signal?.aborted ? Promise.reject(this.#signal.reason) : this.#inbox.next(options?.timeoutMs);
+    return this.#loops.read(() => this.#read(options?.timeoutMs));
   }
 
-  async return(): Promise<IteratorResult<T, undefined>> {
-    this.close();
-    return { done: true, value: undefined };
+  return(): Promise<IteratorResult<T, undefined>> {
+    return this.#loops.leaveLoop();
   }
 
   confirm(): void {
@@ -140,7 +148,7 @@ export class RequestedStream<T> implements Stream<T> {
   }
 
   async ended(): Promise<void> {
-    while (!(await this.next()).done);
+    while (!(await this.#read(undefined))?.done);
     await this.#ended.promise;
     if (!this.#hasResult) throw new CallError('cancelled', 'The call was closed before its end', { ran: 'unknown' });
   }
@@ -154,11 +162,16 @@ export class RequestedStream<T> implements Stream<T> {
   }
 
   [Symbol.asyncIterator](): AsyncIterableIterator<T> {
-    return this;
+    return this.#loops.begin();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.close();
+    this.#loops.leaveBlock();
+  }
+
+  #read(timeoutMs: number | undefined): Promise<IteratorResult<T, undefined> | undefined> {
+    // Nobody listens to the signal once the response has come, but items may be left.
+    return this.#signal?.aborted ? Promise.reject(this.#signal.reason) : this.#inbox.next(timeoutMs);
   }
 
   async #say(method: string, body: Body | undefined, options: Abortable | undefined): Promise<void> {

@@ -124,7 +124,7 @@ export interface StartOptions extends Abortable {
   /** A message's cursor or position. */
   after?: string | number | undefined;
   agoMs?: number | undefined;
-  /** The name of a position that outlives the program. The other options apply only while nothing is saved. */
+  /** The name of a position that outlives the program. The other options apply only while nothing is saved, and default to the beginning. */
   saved?: string | undefined;
   /** Skips older messages. */
   maxAgeMs?: number | undefined;

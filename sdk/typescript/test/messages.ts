@@ -50,7 +50,7 @@ test('a history is read from a cursor, and by pages', async () => {
 test('a saved position passes only the messages that the loop has finished', async () => {
   const room = await alice.createRoom('messages.saved', { history: true });
   for (const text of ['a', 'b', 'c', 'd']) await room.publish(text);
-  const subscribe = () => room.subscribe({ saved: 'reader', from: 'beginning' });
+  const subscribe = () => room.subscribe({ saved: 'reader' });
 
   await assert.rejects(async () => {
     for await (const { text } of await subscribe()) if (text === 'b') throw new RangeError();
@@ -66,9 +66,39 @@ test('a saved position passes only the messages that the loop has finished', asy
   assert.equal((await next(third)).text, 'c');
 });
 
+test('a loss is thrown once, and only a read passes it', async () => {
+  const room = await alice.createRoom('messages.lost', { history: { maxBytes: 2 << 20 } });
+  for (const saved of ['loop', 'reads']) (await room.subscribe({ saved })).close();
+  for (let i = 0; i < 8; i++) await room.publish('x'.repeat(400_000));
+  (await room.subscribe({ saved: 'loop' })).close();
+
+  await assert.rejects(texts(await room.subscribe({ saved: 'loop' })), { code: 'messages-lost' });
+  await using again = await room.subscribe({ saved: 'loop' });
+  assert.equal((await next(again)).text[0], 'x');
+
+  await using reads = await room.subscribe({ saved: 'reads' });
+  await assert.rejects(reads.next(), { code: 'messages-lost' });
+  assert.equal((await next(reads)).afterLoss, true);
+});
+
+test('a stream that was left does not look complete to a later loop', async () => {
+  const room = await alice.createRoom('messages.left', { history: true });
+  const [broken, disposed] = [await room.subscribe(), await room.subscribe()];
+  await room.publish('a');
+  for await (const _ of broken) break;
+  await disposed[Symbol.asyncDispose]();
+
+  for (const stream of [broken, disposed]) await assert.rejects(texts(stream), { code: 'cancelled' });
+  await assert.rejects(broken.next(), { code: 'cancelled' });
+  const whole = room.history();
+  assert.deepEqual(await texts(whole), ['a']);
+  await whole[Symbol.asyncDispose]();
+  assert.deepEqual(await texts(whole), []);
+});
+
 test('a read that has timed out takes and confirms nothing', async () => {
   const room = await alice.createRoom('messages.timed', { history: true });
-  const subscribe = () => room.subscribe({ saved: 'reader', from: 'beginning' });
+  const subscribe = () => room.subscribe({ saved: 'reader' });
   const messages = await subscribe();
   await assert.rejects(messages.next({ timeoutMs: Number.NaN }), RangeError);
   for (const text of ['a', 'b']) {
@@ -95,7 +125,7 @@ test('a stream that a program has written itself needs no timed read', async () 
 test('overlapping reads go on beyond the window, and only confirm moves their position', async () => {
   const room = await alice.createRoom('messages.overlap', { history: true });
   await Promise.all(Array.from({ length: 300 }, (_, i) => room.publish(`${i}`)));
-  const subscribe = () => room.subscribe({ saved: 'reader', from: 'beginning' });
+  const subscribe = () => room.subscribe({ saved: 'reader' });
   const first = await subscribe();
   void first.next();
   for (let i = 1; i < 300; i++) assert.equal((await next(first)).text, `${i}`);

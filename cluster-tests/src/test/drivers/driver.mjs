@@ -9,7 +9,7 @@ function parse(word) {
 }
 
 function start(word) {
-  if (word === 'saved') return { saved: 'reader' };
+  if (word === 'saved') return { saved: 'reader', from: 'now' };
   return /^\d+$/.test(word) ? { after: Number(word) } : { from: word };
 }
 

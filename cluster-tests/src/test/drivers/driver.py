@@ -22,7 +22,7 @@ def show_instance(instance: unibus.Instance) -> str:
 
 def start(word: str) -> dict:
     if word == "saved":
-        return {"saved": "reader"}
+        return {"saved": "reader", "start": "now"}
     return {"after": int(word)} if word.isdigit() else {}
 
 

@@ -33,6 +33,8 @@ class Reader:
         self._acknowledged = 0
         self._waiting = False
         self._taker: asyncio.Task[Any] | None = None  # the first of this turn of the loop
+        self.was_left = False
+        """A loop has ended the stream early, so its end must not look like that of a complete one."""
 
     async def take(self, timeout: float | None = None) -> Json:
         self._gateway.home.check()
@@ -47,6 +49,12 @@ class Reader:
         finally:
             self._waiting = False
         if exchange.cancelled:
+            if self.was_left:
+                raise UnibusError(
+                    "cancelled",
+                    "this stream has ended early, when a loop or block over it was left, as after a break or a time-out: "
+                    "read it within one `async with` or `with` block, or wait for a read with asyncio.wait, which cancels nothing",
+                )
             raise StopAsyncIteration
         if not exchange.items:
             if exchange.half_closed:
@@ -57,6 +65,10 @@ class Reader:
             raise StopAsyncIteration
         item = exchange.items.popleft()
         self._taken += 1
+        if self._confirming and "loss" in item:
+            if self._acknowledged == self._taken - 1:
+                self.acknowledge()
+            raise UnibusError("messages-lost", item["loss"])
         if self._confirming and self._taker is None:
             self._taker = asyncio.current_task()
             self._gateway.home.loop.call_soon(setattr, self, "_taker", None)
@@ -76,6 +88,11 @@ class Reader:
         self._exchange.items.appendleft(item)
         self._taken -= 1
 
+    def is_unfinished(self) -> bool:
+        """Returns whether the stream is open, has failed, or has items that were not taken."""
+        exchange = self._exchange
+        return not exchange.cancelled and bool(exchange.items or (exchange.result is None and not exchange.half_closed))
+
     def _is_ready(self) -> bool:
         return bool(self._exchange.items) or self._exchange.cancelled or self._exchange.half_closed
 
@@ -88,8 +105,8 @@ class Reader:
 class Stream(Generic[_T]):
     """Values for one reader, collected from the moment the stream is made. ``await`` and ``async with`` wait until it is in effect.
 
-    A stream ends with its ``async with`` block, or, without one, when its ``async for`` loop is left. Cancelling ``anext(stream)`` loses
-    nothing and leaves it open.
+    A stream ends with its ``async with`` block, or, without one, when its ``async for`` loop is left. If it was not complete then,
+    a later loop fails as ``cancelled``. Cancelling ``anext(stream)`` loses nothing and leaves it open.
     """
 
     def __init__(self, gateway: Gateway, exchange: Exchange, parse: Callable[[Json], _T], *, confirming: bool = False) -> None:
@@ -98,16 +115,19 @@ class Stream(Generic[_T]):
         self._parse = parse
         self._reader = Reader(gateway, exchange, confirming=confirming)
         self._in_block = False
+        self._was_cut_by_block = False
 
     def __await__(self: _StreamT) -> Generator[Any, None, _StreamT]:
         yield from self._gateway.until_open(self._exchange).__await__()
         return self
 
     async def __aenter__(self: _StreamT) -> _StreamT:
+        self._begin_reading()
         self._in_block = True
         return await self
 
     async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> None:
+        self._was_cut_by_block |= self._reader.is_unfinished()
         if kind is None:
             self._reader.acknowledge()
             await self.aclose()
@@ -115,7 +135,17 @@ class Stream(Generic[_T]):
             self._gateway.cancel(self._exchange)
 
     def __aiter__(self) -> AsyncIterator[_T]:
+        self._begin_reading()
         return self if self._in_block else _OwningIterator(self)
+
+    def _begin_reading(self) -> None:
+        """Makes a loop fail that begins after the block. One that another task had begun just ends with the block."""
+        self._reader.was_left |= self._was_cut_by_block
+
+    def _leave_loop(self) -> None:
+        """Ends the stream for a loop without a block. Safe in a finalizer."""
+        self._reader.was_left |= self._reader.is_unfinished()
+        self._gateway.abandon(self._exchange)
 
     async def __anext__(self) -> _T:
         return self._parse(await self._reader.take())
@@ -140,35 +170,27 @@ class Stream(Generic[_T]):
 class _OwningIterator(Generic[_T]):
     """Ends a stream when its loop is left. Python tells an iterator of ``break`` only by dropping it.
 
-    A cancelled read ends the stream too, since it looks like a cancelled loop. Later reads fail, or the stream would seem complete.
+    A cancelled read ends the stream too, since it looks like a cancelled loop.
     """
 
     def __init__(self, stream: Stream[_T]) -> None:
         self._stream = stream
         self._owns = True
-        self._cancelled = False
 
     def __aiter__(self) -> AsyncIterator[_T]:
         return self
 
     async def __anext__(self) -> _T:
-        if self._cancelled:
-            raise UnibusError(
-                "cancelled",
-                "a cancelled read, as after a time-out, has ended this iterator early: "
-                "read a stream within `async with`, or wait for the read with asyncio.wait, which cancels nothing",
-            )
         try:
             return await anext(self._stream)
         except BaseException as error:
-            self._cancelled = isinstance(error, asyncio.CancelledError)
             self._owns = not (isinstance(error, StopAsyncIteration) and self._stream._exchange.half_closed)
             self._abandon()  # the traceback keeps this iterator alive
             raise
 
     def _abandon(self) -> None:
         if self._owns:
-            self._stream._gateway.abandon(self._stream._exchange)
+            self._stream._leave_loop()
 
     def __del__(self) -> None:
         self._abandon()

@@ -1,5 +1,6 @@
 import { UnibusError } from '../errors.js';
 import type { WithJson } from '../json.js';
+import { StreamLoops } from '../loops.js';
 import { checkVersion, type Values } from '../roomvalues.js';
 import type { Stream } from '../streams.js';
 import type { Abortable, Body, SharedValue, ValueChange, ValueInfo, ValueOptions } from '../types.js';
@@ -62,17 +63,18 @@ export class FakeValues implements Values {
       const value = this.#values.get(name);
       return { done: false, value: value ? { name, value } : { name } };
     };
-    const stream: Stream<ValueChange> = {
-      next: ((timed?: { timeoutMs: number }) => waits.first(take, timed?.timeoutMs)) as Stream<ValueChange>['next'],
-      async return() {
-        close();
-        return { done: true, value: undefined };
-      },
+    const loops = new StreamLoops<ValueChange>({
+      read: () => waits.first(take, undefined) as Promise<IteratorResult<ValueChange, undefined>>,
+      isUnfinished: () => this.#watchers.has(watcher),
       close,
-      [Symbol.asyncIterator]: () => stream,
-      [Symbol.asyncDispose]: async () => close(),
+    });
+    return {
+      next: ((timed?: { timeoutMs: number }) => loops.read(() => waits.first(take, timed?.timeoutMs))) as Stream<ValueChange>['next'],
+      return: () => loops.leaveLoop(),
+      close,
+      [Symbol.asyncIterator]: () => loops.begin(),
+      [Symbol.asyncDispose]: async () => loops.leaveBlock(),
     };
-    return stream;
   }
 
   #sorted(prefix: string): SharedValue[] {

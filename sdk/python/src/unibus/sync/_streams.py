@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from types import TracebackType
-from typing import Any, TypeVar
+from typing import Any, Generic, TypeVar
 
 from .. import _streams
 from .._data import Content, Instance
@@ -18,7 +18,8 @@ _StreamT = TypeVar("_StreamT", bound="Stream[Any]")
 class Stream(_LoopBound[_streams.Stream[_T]]):
     """Values for one reader at a time, collected from the moment the stream is made. Any thread may close it.
 
-    A stream ends with its ``with`` block, or, without one, when its ``for`` loop is left.
+    A stream ends with its ``with`` block, or, without one, when its ``for`` loop is left. If it was not complete then, a later loop
+    fails as ``cancelled``.
     """
 
     def __init__(self, twin: _streams.Stream[_T]) -> None:
@@ -34,7 +35,8 @@ class Stream(_LoopBound[_streams.Stream[_T]]):
         self._end(lambda: self._twin.__aexit__(kind, error, traceback))
 
     def __iter__(self) -> Iterator[_T]:
-        return self if self._twin._in_block else self._until_left()
+        self._twin._begin_reading()
+        return self if self._twin._in_block else _OwningIterator(self)
 
     def __next__(self) -> _T:
         return self.next()
@@ -69,11 +71,32 @@ class Stream(_LoopBound[_streams.Stream[_T]]):
         """Ends the stream, without confirming the last message."""
         self._end(self._twin.aclose)
 
-    def _until_left(self) -> Iterator[_T]:
+
+class _OwningIterator(Generic[_T]):
+    """Ends a stream when its loop is left. It is no generator, which would report a normal end after a failed read."""
+
+    def __init__(self, stream: Stream[_T]) -> None:
+        self._stream = stream
+        self._owns = False
+
+    def __iter__(self) -> Iterator[_T]:
+        return self
+
+    def __next__(self) -> _T:
+        self._owns = True
         try:
-            yield from iter(self.next, None)
-        finally:
-            self._twin._gateway.abandon(self._twin._exchange)
+            return self._stream.next()
+        except BaseException as error:
+            self._owns = not (isinstance(error, StopIteration) and self._stream._twin._exchange.half_closed)
+            self._abandon()  # the traceback keeps this iterator alive
+            raise
+
+    def _abandon(self) -> None:
+        if self._owns:
+            self._stream._twin._leave_loop()
+
+    def __del__(self) -> None:
+        self._abandon()
 
 
 class ReplyStream(Stream[Content]):

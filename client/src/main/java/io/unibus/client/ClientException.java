@@ -20,6 +20,7 @@ public abstract sealed class ClientException extends RuntimeException
                 RoomForgedException,
                 RoomForkedException,
                 RoomRolledBackException,
+                SavedReaderException,
                 SealingException,
                 StateDirectoryException,
                 UnexpectedAnswerException,

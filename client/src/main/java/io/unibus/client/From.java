@@ -60,8 +60,8 @@ public final class From {
 
     /**
      * Continues after the last message that was handled under a name, also by an earlier process; the first time,
-     * begins with new messages, or as {@link #orElse} says. A message whose handler was interrupted by the end of the process is delivered again,
-     * with the same {@link RoomMessage#id}.
+     * begins at the {@link #beginning}, or as {@link #orElse} says. A message whose handler was interrupted by the end of the process is delivered again,
+     * with the same {@link RoomMessage#id}. A handler that throws, or a loss of messages, ends the client with a {@link SavedReaderException}.
      *
      * @param name 1 to 64 characters of {@code A-Z a-z 0-9 _ -}; only one reader at a time may use it
      * @throws MalformedException when it has another form
@@ -71,12 +71,12 @@ public final class From {
             throw new MalformedException(
                     "name", "the name of a saved position has 1 to 64 characters of A-Z a-z 0-9 _ -");
         }
-        return new From(new ReadStart(ReadStart.Kind.NOW, START, Duration.ZERO, Optional.of(name), Optional.empty()));
+        return new From(new ReadStart(ReadStart.Kind.AFTER, START, Duration.ZERO, Optional.of(name), Optional.empty()));
     }
 
     /**
-     * Returns the same saved position, but its first reader begins elsewhere than now. With {@link #beginning}, a bot gets what
-     * was sent between its invitation and its first start.
+     * Returns the same saved position, but its first reader begins elsewhere than at the beginning. With {@link #now}, a bot
+     * leaves out what was sent before its first start.
      *
      * @throws IllegalStateException when this is no {@link #saved} position
      * @throws IllegalArgumentException when {@code first} is one, or has {@link #notOlderThan}, which belongs on the result
@@ -111,7 +111,7 @@ public final class From {
             case AGO -> start.ago() + " ago";
         };
         String place = start.savedAs()
-                .map(name -> "saved " + name + (start.kind() == ReadStart.Kind.NOW ? "" : ", or else " + first))
+                .map(name -> "saved " + name + (start.isBeginning() ? "" : ", or else " + first))
                 .orElse(first);
         return "From[" + place
                 + start.maxAge().map(age -> ", not older than " + age).orElse("") + "]";

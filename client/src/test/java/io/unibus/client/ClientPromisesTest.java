@@ -184,6 +184,7 @@ final class ClientPromisesTest {
         assertThat(bob.texts(room)).containsExactly("read", "kept", "kept too", "live");
         MessageLoss one = new MessageLoss(room.id(), DAMAGED, 1);
         assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), EXPIRED, 1), one, one, one);
+        assertThat(bob.readerLosses).containsExactly(new MessageLoss(room.id(), DAMAGED, 2), one, one);
         assertThat(carol.losses).isEmpty();
     }
 
@@ -203,7 +204,9 @@ final class ClientPromisesTest {
         settle();
         assertThat(List.of(bob, carol)).allSatisfy(reader -> {
             assertThat(reader.texts(room)).containsExactly("copied", "gone", "gone too", "one", "two", "three");
-            assertThat(reader.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 2));
+            assertThat(reader.losses)
+                    .containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 2))
+                    .isEqualTo(reader.readerLosses);
         });
     }
 
@@ -610,8 +613,8 @@ final class ClientPromisesTest {
         SimulatedRoom room = world.addRoom(withHistory(true));
         world.start(List.of(alice));
         say(alice, room, "before the first start");
-        bob.readFrom(From.saved(SimulatedPeer.READER).orElse(From.beginning()));
-        carol.readFrom(From.saved(SimulatedPeer.READER));
+        bob.readFrom(From.saved(SimulatedPeer.READER));
+        carol.readFrom(From.saved(SimulatedPeer.READER).orElse(From.now()));
 
         world.start(List.of(bob, carol));
         bob.stop();

@@ -47,6 +47,7 @@ final class SimulatedHistory {
 
     private final List<Entry> everStored = new ArrayList<>();
     private final Set<Entry> everExpired = new HashSet<>();
+    private final SortedSet<Long> withheld = new TreeSet<>();
     private final SortedSet<Long> damaged = new TreeSet<>();
     private LongSupplier capacity = () -> Long.MAX_VALUE;
     private int expired;
@@ -98,6 +99,11 @@ final class SimulatedHistory {
         expired = Math.max(expired, entries.size() - kept);
         everExpired.addAll(entries.subList(0, expired));
         time.note("the history has expired up to " + expired);
+    }
+
+    /** Returns the positions that pages leave out, as for a member who was invited after them. A test may add to them. */
+    SortedSet<Long> withheld() {
+        return withheld;
     }
 
     /** Returns the positions that a bad disk has lost, to which a test may add. */

@@ -186,6 +186,7 @@ final class SimulatedNode {
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         frames.stream()
                 .filter(frame -> !history.damaged().contains(frame.position()))
+                .filter(frame -> !history.withheld().contains(frame.position()))
                 .forEach(frame -> records.writeBytes(encode(frame)));
         Map<String, Object> headers = new HashMap<>(Map.of(
                 "Unibus-First-Sequence", history.first(),

@@ -49,6 +49,10 @@ final class SimulatedPeer {
     final List<Reader> readers = new ArrayList<>();
     final List<Sent> sent = new ArrayList<>();
     final List<MessageLoss> losses = new ArrayList<>();
+
+    /** The losses that its readers were called with. */
+    final List<MessageLoss> readerLosses = new ArrayList<>();
+
     final List<RefusedFrame> refusals = new ArrayList<>();
 
     /** The authors of the false checkpoints that its listener was told of. */
@@ -68,7 +72,7 @@ final class SimulatedPeer {
     private final ClientState state = new ClientState(new MemoryPins(), new SimulatedDisk(), () -> {});
     private final Map<RoomId, BusRoom> open = new HashMap<>();
     private final Map<RoomId, Epoch> ownEpochs = new HashMap<>();
-    private From saved = From.saved(READER).orElse(From.beginning());
+    private From saved = From.saved(READER);
     private SimulatedProcess process;
     private Optional<UnibusClient> client = Optional.empty();
     private int runs;
@@ -196,14 +200,18 @@ final class SimulatedPeer {
 
     private void subscribe(BusRoom room, From from, Reader reader) {
         int number = reader.run().isEmpty() ? 0 : readers.size() - 1;
-        room.subscribe(from, message -> {
-            note("reader " + number + " gets " + message.text() + " at "
-                    + message.position().orElse(0));
-            reader.deliveries()
-                    .add(new Delivery(
-                            message,
-                            reports(room.id(), MessageLoss.Cause.ROLLED_BACK).count()));
-        });
+        room.subscribe(
+                from,
+                message -> {
+                    note("reader " + number + " gets " + message.text() + " at "
+                            + message.position().orElse(0));
+                    reader.deliveries()
+                            .add(new Delivery(
+                                    message,
+                                    reports(room.id(), MessageLoss.Cause.ROLLED_BACK)
+                                            .count()));
+                },
+                readerLosses::add);
     }
 
     /** Returns the numbers of frames that were reported as lost. */

@@ -217,7 +217,7 @@ final class JavaDriver {
         return switch (word) {
             case "now" -> From.now();
             case "beginning" -> From.beginning();
-            case "saved" -> From.saved("reader");
+            case "saved" -> From.saved("reader").orElse(From.now());
             default -> From.after(Long.parseLong(word));
         };
     }

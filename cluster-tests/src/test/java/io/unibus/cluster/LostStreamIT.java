@@ -110,7 +110,7 @@ final class LostStreamIT {
         try (UnibusClient client = connectWithState(first, losses)) {
             BusRoom room = client.room(id);
             publish(room, "new 1", "new 2", "new 3");
-            room.subscribe(From.saved("reader"), message -> read.add(message.text()));
+            room.subscribe(From.saved("reader"), message -> read.add(message.text()), loss -> {});
             Await.until("the new messages", HangLimit.DURATION, () -> read.contains("new 3"));
         }
 

@@ -87,7 +87,7 @@ final class RestoredPeersIT {
 
         try (UnibusClient client = peer(oldUrl).alsoAsk(url).connect()) {
             BusRoom open = client.room(room);
-            open.subscribe(From.saved("reader"), message -> read.add(message.text()));
+            open.subscribe(From.saved("reader"), message -> read.add(message.text()), loss -> {});
             Await.until("the reader to notice the restore", HangLimit.DURATION, () -> !losses.isEmpty());
             say(open, "new");
             assertThat(read).containsExactly("copied", "gone", "new");

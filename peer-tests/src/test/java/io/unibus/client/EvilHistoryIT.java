@@ -251,7 +251,7 @@ final class EvilHistoryIT extends EvilSceneBase {
     @Threat("replay a frame, also after a restart of the receiver")
     void whatWasReadFromThePastIsNotAcceptedAgain() throws Exception {
         List<String> handled = new CopyOnWriteArrayList<>();
-        scene.victim.subscribe(From.saved("orders"), message -> handled.add(message.text()));
+        scene.victim.subscribe(From.saved("orders").orElse(From.now()), message -> handled.add(message.text()));
         bob.close();
         byte[] order = say("pay 100");
 
@@ -270,7 +270,7 @@ final class EvilHistoryIT extends EvilSceneBase {
     @Threat("replay a frame, also after a restart of the receiver")
     void replayThatWasRefusedIsRefusedAgainAfterARestart() throws Exception {
         List<String> handled = new CopyOnWriteArrayList<>();
-        scene.victim.subscribe(From.saved("orders"), message -> handled.add(message.text()));
+        scene.victim.subscribe(From.saved("orders").orElse(From.now()), message -> handled.add(message.text()));
         byte[] order = say("pay 100");
         scene.say("thanks");
         WatchedPeer.await(() -> handled.contains("thanks"), "the second message is not handled");
@@ -290,7 +290,7 @@ final class EvilHistoryIT extends EvilSceneBase {
     @Threat("replay a frame, also after a restart of the receiver")
     void historyFromASavedPositionRefusesWhatASubscriptionRefuses() throws Exception {
         List<String> handled = new CopyOnWriteArrayList<>();
-        scene.victim.subscribe(From.saved("orders"), message -> handled.add(message.text()));
+        scene.victim.subscribe(From.saved("orders").orElse(From.now()), message -> handled.add(message.text()));
         byte[] order = say("pay 100");
         scene.say("thanks");
         WatchedPeer.await(() -> handled.contains("thanks"), "the second message is not handled");
@@ -312,7 +312,8 @@ final class EvilHistoryIT extends EvilSceneBase {
     @Threat("replay a frame, also after a restart of the receiver")
     void subscriptionThatWasClosedRefusesTheReplayOfAFrameThatTheNodeHides() throws Exception {
         List<String> handled = new CopyOnWriteArrayList<>();
-        RoomSubscription orders = scene.victim.subscribe(From.saved("orders"), message -> handled.add(message.text()));
+        RoomSubscription orders =
+                scene.victim.subscribe(From.saved("orders").orElse(From.now()), message -> handled.add(message.text()));
         byte[] order = say("pay 100");
         WatchedPeer.await(() -> handled.contains("pay 100"), "the order is not handled");
         awaitIdle(scene.victim);
@@ -344,7 +345,7 @@ final class EvilHistoryIT extends EvilSceneBase {
     @Threat("replay a frame, also after a restart of the receiver")
     void replayIsRefusedAfterARunThatReadNothingOfWhatWasMissed() throws Exception {
         List<String> handled = new CopyOnWriteArrayList<>();
-        scene.victim.subscribe(From.saved("orders"), message -> handled.add(message.text()));
+        scene.victim.subscribe(From.saved("orders").orElse(From.now()), message -> handled.add(message.text()));
         byte[] order = say("pay 100");
         scene.say("thanks");
         WatchedPeer.await(() -> handled.contains("thanks"), "the second message is not handled");
@@ -369,7 +370,7 @@ final class EvilHistoryIT extends EvilSceneBase {
     @Threat("replay a frame, also after a restart of the receiver")
     void whatWasReadInAnEpochThatIsOverIsNotAcceptedAgain() throws Exception {
         List<String> handled = new CopyOnWriteArrayList<>();
-        scene.victim.subscribe(From.saved("orders"), message -> handled.add(message.text()));
+        scene.victim.subscribe(From.saved("orders").orElse(From.now()), message -> handled.add(message.text()));
         byte[] order = say("pay 100");
         scene.room.rekey();
         scene.room.rekey();
@@ -414,7 +415,7 @@ final class EvilHistoryIT extends EvilSceneBase {
     @Test
     void aLongIdEndsNoRoom() throws Exception {
         List<String> handled = new CopyOnWriteArrayList<>();
-        scene.victim.subscribe(From.saved("orders"), message -> handled.add(message.text()));
+        scene.victim.subscribe(From.saved("orders").orElse(From.now()), message -> handled.add(message.text()));
         bob.close();
         publish("x".repeat(1_024), new byte[] {1, 2, 3});
         publish("x".repeat(1_025), new byte[] {1, 2, 3});

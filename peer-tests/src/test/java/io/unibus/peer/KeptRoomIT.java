@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.unibus.client.BusRoom;
 import io.unibus.client.From;
 import io.unibus.client.Identity;
+import io.unibus.client.MessageLoss;
 import io.unibus.client.ProblemException;
 import io.unibus.client.Receipt;
 import io.unibus.client.RoomMessage;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -218,7 +220,8 @@ final class KeptRoomIT {
         ReceivedMessages saved = new ReceivedMessages();
         BusRoom receiving = connect(before, bob).room(sending.id());
         receiving.subscribe(live);
-        receiving.subscribe(From.saved("billing"), saved);
+        List<MessageLoss> losses = new CopyOnWriteArrayList<>();
+        receiving.subscribe(From.saved("billing"), saved, losses::add);
         List<String> texts = new ArrayList<>(publish(sending, 0, 10));
         live.await(10, HangLimit.DURATION);
         Map<NodeOption, String> samePorts = Map.of(
@@ -231,6 +234,8 @@ final class KeptRoomIT {
             texts.addAll(publish(sending, 10, 3));
             live.await(13, HangLimit.DURATION);
             assertThat(live.texts()).isEqualTo(texts);
+            saved.await(13, HangLimit.DURATION);
+            assertThat(losses).isNotEmpty();
             clients.get(1).close();
             texts.addAll(publish(sending, 13, 3));
             connect(after, bob).room(sending.id()).subscribe(From.saved("billing"), saved);

@@ -4,6 +4,7 @@ import io.unibus.cli.options.StartPosition;
 import io.unibus.client.BusRoom;
 import io.unibus.client.From;
 import io.unibus.client.MessageHistory;
+import io.unibus.client.MessageLoss;
 import io.unibus.client.RoomMessage;
 import io.unibus.gateway.thread.DaemonThreads;
 import java.time.Duration;
@@ -14,10 +15,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /** Prints what the histories of rooms hold now, room by room, on a thread of its own. Closed by its creator. */
 final class BacklogReader implements AutoCloseable {
     private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration POSITION_CHECK_INTERVAL = Duration.ofMillis(200);
+    private static final int POSITION_CHECKS = 50;
     private static final Comparator<RoomMessage> STORED_ORDER =
             Comparator.comparingLong(BacklogReader::position).thenComparingInt(RoomMessage::index);
 
@@ -25,6 +29,7 @@ final class BacklogReader implements AutoCloseable {
     private final StartPosition start;
     private final MessagePrinter printer;
     private final CompletableFuture<MessagePrinter.End> end;
+    private final Consumer<MessageLoss> onLoss;
     private final Thread thread = DaemonThreads.named("listen-backlog").newThread(this::read);
 
     /** @param end completed after the last message, or with the failure */
@@ -32,11 +37,13 @@ final class BacklogReader implements AutoCloseable {
             List<BusRoom> rooms,
             StartPosition start,
             MessagePrinter printer,
-            CompletableFuture<MessagePrinter.End> end) {
+            CompletableFuture<MessagePrinter.End> end,
+            Consumer<MessageLoss> onLoss) {
         this.rooms = rooms;
         this.start = start;
         this.printer = printer;
         this.end = end;
+        this.onLoss = onLoss;
     }
 
     void start() {
@@ -74,17 +81,41 @@ final class BacklogReader implements AutoCloseable {
     private void printAndSave(BusRoom room) throws InterruptedException {
         Optional<RoomMessage> last = lastToPrint(room);
         CountDownLatch reached = new CountDownLatch(1);
-        MessagePrinter.subscribeWhile(room, start.from(), message -> {
-            int order = last.isEmpty() ? 1 : STORED_ORDER.compare(message, last.get());
-            boolean isPrinted = order <= 0 && printer.print(room, message);
-            if (order >= 0 || !isPrinted) {
-                reached.countDown();
-            }
-            return isPrinted;
-        });
+        MessagePrinter.subscribeWhile(
+                room,
+                start.from(),
+                message -> {
+                    int order = last.isEmpty() ? 1 : STORED_ORDER.compare(message, last.get());
+                    boolean isPrinted = order <= 0 && printer.print(room, message);
+                    if (order >= 0 || !isPrinted) {
+                        reached.countDown();
+                    }
+                    return isPrinted;
+                },
+                onLoss);
+        if (last.isEmpty()) {
+            awaitSavedEnd(room, reached);
+        }
         boolean isComing = last.isPresent();
         while (isComing && !reached.await(EXPIRY_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
             isComing = hasMessageFrom(room, position(last.orElseThrow()));
+        }
+    }
+
+    /**
+     * Waits until the saved position has passed the frames that are lost or not for this member. If that takes too long, the next
+     * run comes to them.
+     */
+    private void awaitSavedEnd(BusRoom room, CountDownLatch reached) throws InterruptedException {
+        for (int tries = 0; tries < POSITION_CHECKS; tries++) {
+            try (MessageHistory rest = room.history(start.from())) {
+                if (rest.startPosition() == rest.endPosition()) {
+                    return;
+                }
+            }
+            if (reached.await(POSITION_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                return;
+            }
         }
     }
 

@@ -46,10 +46,13 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  unibus listen --identity bob.seed team.chat builds",
             "  unibus listen --from 1h --json ROOM | jq .text",
-            "  unibus listen --from saved --else all jobs",
+            "  unibus listen --from saved jobs",
             "  unibus listen --count 1 --timeout 30s replies"
         })
 public final class ListenCommand extends PeerCommand implements IExitCodeGenerator {
+    /** The time in which a reader gets away from the oldest messages, which would otherwise expire before each new start. */
+    private static final Duration READING_AFTER_LOSS = Duration.ofSeconds(2);
+
     @Parameters(arity = "1..*", paramLabel = "ROOM", description = "A room's subject, or its id.")
     private List<String> roomNames = List.of();
 
@@ -59,7 +62,7 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
             converter = ArgumentConverters.ToStartPosition.class,
             description = {
                 "Where to begin, in a room with history: now, saved (after the last printed message), all, or an"
-                        + " age like 1h.",
+                        + " age like 1h. With saved, the exit code is 1 if messages are lost.",
                 "Default: now; with --until-end, all."
             })
     private @Nullable StartPosition from;
@@ -69,7 +72,7 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
             paramLabel = "PLACE",
             converter = ArgumentConverters.ToFirstStart.class,
             description =
-                    "With --from saved: where to begin if nothing is saved yet: now, all, or an age. Default: now.")
+                    "With --from saved: where to begin if nothing is saved yet: now, all, or an age. Default: all.")
     private @Nullable StartPosition firstStart;
 
     @Option(names = "--until-end", description = "Exit after the last message that is stored now.")
@@ -106,6 +109,7 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
     private final RekeyOption rekeys = new RekeyOption();
 
     private final CompletableFuture<End> end = new CompletableFuture<>();
+    private volatile boolean hasLost;
     private ExitCode exitCode = ExitCode.OK;
 
     @Override
@@ -125,18 +129,28 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
                 if (start.isSaved()) {
                     notices.skipRepeats();
                 }
-                try (BacklogReader backlog = new BacklogReader(rooms, start, printer, end)) {
+                try (BacklogReader backlog = new BacklogReader(rooms, start, printer, end, loss -> lost(start))) {
                     backlog.start();
                     await(bus);
                 }
             } else {
-                rooms.forEach(room ->
-                        MessagePrinter.subscribeWhile(room, start.from(), message -> printer.print(room, message)));
+                rooms.forEach(room -> MessagePrinter.subscribeWhile(
+                        room, start.from(), message -> printer.print(room, message), loss -> lost(start)));
                 announce(bus, rooms);
                 await(bus);
             }
         }
         conclude(printer.printed());
+    }
+
+    /** Ends a saved reader after a loss, which the notices have described. */
+    private void lost(StartPosition start) {
+        if (start.isSaved()) {
+            hasLost = true;
+            if (!untilEnd) {
+                end.completeOnTimeout(End.DONE, READING_AFTER_LOSS.toMillis(), TimeUnit.MILLISECONDS);
+            }
+        }
     }
 
     private StartPosition start() {
@@ -220,6 +234,10 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
         if (reason == End.OUTPUT_CLOSED) {
             StandardOutput.reportLoss();
             exitCode = ExitCode.UNEXPECTED;
+        } else if (hasLost) {
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    "the saved reader has lost messages: make up for them, and run the command again to read on");
         } else if (reason == End.TIMED_OUT && (untilEnd || count != null)) {
             throw new FatalException(
                     ExitCode.TRY_AGAIN,

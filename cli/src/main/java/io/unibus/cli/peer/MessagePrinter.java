@@ -2,11 +2,13 @@ package io.unibus.cli.peer;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.From;
+import io.unibus.client.MessageLoss;
 import io.unibus.client.RoomMessage;
 import io.unibus.client.RoomSubscription;
 import io.unibus.protocol.frame.MessageType;
 import java.io.PrintStream;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -80,12 +82,17 @@ final class MessagePrinter {
     }
 
     /** Subscribes a handler until it returns false for a message, which the next reader of a saved position gets again. */
-    static void subscribeWhile(BusRoom room, From from, Predicate<RoomMessage> handler) {
+    static void subscribeWhile(BusRoom room, From from, Predicate<RoomMessage> handler, Consumer<MessageLoss> onLoss) {
         CompletableFuture<RoomSubscription> subscription = new CompletableFuture<>();
-        subscription.complete(room.subscribe(from, message -> {
-            if (!handler.test(message)) {
-                subscription.join().close(); // before the handler returns, or the message would count as handled
-            }
-        }));
+        subscription.complete(room.subscribe(
+                from,
+                message -> {
+                    if (!handler.test(message)) {
+                        subscription
+                                .join()
+                                .close(); // before the handler returns, or the message would count as handled
+                    }
+                },
+                onLoss));
     }
 }

@@ -36,6 +36,7 @@ final class Problems {
             case "revoked" -> 403;
             case "room-not-found", "job-not-found", "unknown-stream" -> 404;
             case "conflict", "state-in-use", "ambiguous-room", "room-without-history" -> 409;
+            case "messages-lost" -> 410;
             case "internal", "state-directory", "sealing", "local-file" ->
                 error.ran().isPresent() ? 502 : 500;
             case "overloaded", "outbox-full", "unreachable", "closed", "too-slow" -> 503;

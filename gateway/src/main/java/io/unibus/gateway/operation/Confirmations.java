@@ -2,6 +2,8 @@ package io.unibus.gateway.operation;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
 /**
@@ -30,12 +32,17 @@ final class Confirmations {
     @GuardedBy("this")
     private long acknowledged;
 
-    private volatile LongConsumer confirm = count -> {};
+    /** The number of all messages, once no further one counts. */
+    @GuardedBy("this")
+    private long total = Long.MAX_VALUE;
+
+    private final CompletableFuture<Boolean> allConfirmed = new CompletableFuture<>();
+    private volatile Optional<LongConsumer> confirm = Optional.empty();
 
     /** Sets what gets the number of messages that are done, which may come again or out of order. */
     void connect(LongConsumer confirm) {
-        this.confirm = confirm;
-        confirm.accept(done());
+        this.confirm = Optional.of(confirm);
+        passOn();
     }
 
     /** Counts a message that becomes the next item. */
@@ -52,7 +59,16 @@ final class Confirmations {
             }
             marks.add(new Mark(items, ++skipped));
         }
-        confirm.accept(done());
+        passOn();
+    }
+
+    /** Counts a last message that the program does not get, and returns the event that all are confirmed. */
+    CompletableFuture<Boolean> skipLast() {
+        synchronized (this) {
+            total = items + skipped + 1;
+        }
+        skip();
+        return allConfirmed;
     }
 
     /** Notes that the program has confirmed this many items in all. */
@@ -60,7 +76,21 @@ final class Confirmations {
         synchronized (this) {
             acknowledged = Math.max(acknowledged, Math.min(count, items));
         }
-        confirm.accept(done());
+        passOn();
+    }
+
+    private void passOn() {
+        confirm.ifPresent(receiver -> {
+            long count = done();
+            receiver.accept(count);
+            if (isTotal(count)) {
+                allConfirmed.complete(true);
+            }
+        });
+    }
+
+    private synchronized boolean isTotal(long count) {
+        return count >= total;
     }
 
     private synchronized long done() {

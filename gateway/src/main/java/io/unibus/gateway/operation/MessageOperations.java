@@ -6,7 +6,6 @@ import io.unibus.client.MessageHistory;
 import io.unibus.client.Receipt;
 import io.unibus.client.RoomMessage;
 import io.unibus.client.RoomSubscription;
-import io.unibus.client.reading.ManualSubscription;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.ClientEvents;
@@ -43,19 +42,21 @@ final class MessageOperations {
         if (room.info().policy().history().isPresent()) {
             Optional<Runnable> free = params.text("saved")
                     .map(name -> request.gateway().savedPositions().reserve(room.id(), name, request::isEnded));
+            Runnable open;
             try {
                 tellStart(request, params, () -> startPosition(room, start));
-                followHistory(request, room, start);
+                open = new HistoryFollower(request, room, params).follow(start);
             } finally {
                 free.ifPresent(request::onEnd); // after the subscription has saved its position
             }
+            open.run();
         } else {
             failWhenOverrun(request, room.id());
             RoomSubscription subscription = room.subscribe(
                     start, message -> request.items().offerOrFail(JsonViews.message(room.subject(), message)));
             request.onEnd(subscription::close);
+            request.items().open();
         }
-        request.items().open();
     }
 
     /** Tells where a reader resumes if it loses the stream before the first message. A saved position may not exist yet. */
@@ -69,24 +70,6 @@ final class MessageOperations {
         try (MessageHistory history = room.history(start)) {
             return history.startPosition();
         }
-    }
-
-    private static void followHistory(OpenRequest request, BusRoom room, From start) {
-        LossMarker losses = new LossMarker(room.id());
-        Confirmations confirmations = new Confirmations();
-        request.watch(losses);
-        ManualSubscription subscription = room.subscribeManually(start, message -> {
-            losses.pass(message);
-            if (JobRecordCodec.isRecord(message.type())) {
-                confirmations.skip();
-                return true;
-            }
-            confirmations.addItem();
-            return request.items().offer(losses.mark(JsonViews.message(room.subject(), message)));
-        });
-        request.onEnd(subscription::close);
-        confirmations.connect(subscription::confirm);
-        request.items().connect(confirmations::acknowledge, subscription::resume);
     }
 
     private static void failWhenOverrun(OpenRequest request, RoomId watched) {

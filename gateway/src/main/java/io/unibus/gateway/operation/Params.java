@@ -72,7 +72,7 @@ final class Params {
         return endpoints(params, "allow").map(offer::allow).orElse(offer);
     }
 
-    /** Returns where reading begins. */
+    /** Returns where reading begins. A saved reader without a position begins at the beginning by default. */
     static From start(JsonMap params, From otherwise) {
         List<From> given = Stream.of(
                         params.text("from").map(Params::named),
@@ -84,9 +84,10 @@ final class Params {
         if (given.size() > 1) {
             throw GatewayException.invalidParams("give only one of from, after and ago_ms");
         }
-        From first = given.isEmpty() ? otherwise : given.get(0);
-        From start =
-                params.text("saved").map(name -> From.saved(name).orElse(first)).orElse(first);
+        Optional<From> first = given.stream().findFirst();
+        From start = params.text("saved")
+                .map(name -> From.saved(name).orElse(first.orElse(From.beginning())))
+                .orElse(first.orElse(otherwise));
         return duration(params, "max_age_ms").map(start::notOlderThan).orElse(start);
     }
 

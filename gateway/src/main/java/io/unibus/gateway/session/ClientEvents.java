@@ -29,9 +29,6 @@ public final class ClientEvents implements ClientListener {
 
         /** Handles that the client has dropped messages of a room without history. */
         default void overrun(RoomId room) {}
-
-        /** Handles that messages have left the history before one of its readers got them. */
-        default void expired(RoomId room) {}
     }
 
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
@@ -84,8 +81,6 @@ public final class ClientEvents implements ClientListener {
                         .with("detail", loss.detail()));
         if (loss.cause() == MessageLoss.Cause.TOO_SLOW) {
             watchers.forEach(watcher -> watcher.overrun(loss.room()));
-        } else if (loss.cause() == MessageLoss.Cause.EXPIRED || loss.cause() == MessageLoss.Cause.DAMAGED) {
-            watchers.forEach(watcher -> watcher.expired(loss.room()));
         }
     }
 

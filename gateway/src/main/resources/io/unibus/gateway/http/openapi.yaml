@@ -338,6 +338,7 @@ paths:
       - $ref: "#/components/parameters/ago_ms"
       - $ref: "#/components/parameters/max_age_ms"
       - $ref: "#/components/parameters/saved"
+      - $ref: "#/components/parameters/loss_items"
       - $ref: "#/components/parameters/Last-Event-ID"
       responses:
         "200":
@@ -1621,7 +1622,13 @@ components:
       in: query
       schema:
         type: string
-      description: "The name of a saved position, which wins over any other start. Only `ack` moves it, and at most 256 messages or 1 MiB come ahead of that."
+      description: "The name of a saved position, which wins over any other start. Only `ack` moves it, and at most 256 messages or 1 MiB come ahead of that. Without a position, it begins at the beginning by default."
+    loss_items:
+      name: loss_items
+      in: query
+      schema:
+        type: boolean
+      description: "With `saved`, a loss comes as an item with `loss`, and does not end the stream as `messages-lost`."
     limit:
       name: limit
       in: query
@@ -2093,6 +2100,8 @@ components:
         - conflict
         - ended
         - state-in-use
+        "410":
+        - messages-lost
         "413":
         - too-large
         "500":
@@ -3085,6 +3094,9 @@ components:
         after_loss:
           type: boolean
           description: Messages before this one have expired unread or were lost by a damaged disk.
+        loss:
+          type: string
+          description: "Says what was lost. The item is no message, and its other fields mean nothing. It comes only with `loss_items`."
         type:
           type: string
         text:

@@ -120,7 +120,8 @@ final class GatewayApiIT {
                 "members.invite",
                 ROOM + ",'name':'Bob','endpoint':'" + bob.endpoint().nkey() + "'");
         BusRoom team = bob.room("team");
-        useMessages(alice, team.id());
+        useMessages(alice);
+        loseMessages(alice);
         makeCalls(alice, team);
         serveCalls(alice, team);
         alice.ask("rooms.create", "'subject':'queue','name':'Alice','queue':true");
@@ -147,10 +148,22 @@ final class GatewayApiIT {
         alice.eventsUntil(events, "handler-failed");
     }
 
-    private void useMessages(DescribedProgram alice, RoomId room) throws Exception {
+    private static void loseMessages(DescribedProgram alice) throws Exception {
+        String brief = "'room':'brief'";
+        alice.ask("rooms.create", "'subject':'brief','history':{'max_bytes':2097152}");
+        for (int i = 0; i < 8; i++) {
+            alice.ask("publish", brief + ",'text':'" + "x".repeat(400_000) + "'");
+        }
+        Json stream = alice.open("subscribe", brief + ",'saved':'late','after':1,'loss_items':true");
+        alice.item(stream);
+        alice.item(stream);
+        alice.ask("cancel", "'stream':" + stream);
+        alice.ask("rooms.delete", brief);
+    }
+
+    private static void useMessages(DescribedProgram alice) throws Exception {
         alice.open("subscribe", ROOM + ",'from':'now'");
         Json stream = alice.open("subscribe", ROOM);
-        listener.join().onLoss(new MessageLoss(room, MessageLoss.Cause.EXPIRED, 1));
         alice.ask("publish", ROOM + ",'text':'hi'");
         alice.ask("publish", ROOM + ",'data':'AA'");
         alice.item(stream);

@@ -199,7 +199,7 @@ class HttpGatewayIT {
     @Test
     void readerWhosePositionWasNotSavedYetResumesByItsId() throws IOException {
         String start;
-        try (Events first = bob.events("GET /rooms/team/messages?saved=begun")) {
+        try (Events first = bob.events("GET /rooms/team/messages?saved=begun&from=now")) {
             start = first.lastId;
         }
         scene.alice.publish("meanwhile").join();
@@ -212,7 +212,7 @@ class HttpGatewayIT {
 
     @Test
     void savedPositionMovesOnlyByConfirmation() throws IOException {
-        try (Events first = bob.events("GET /rooms/team/messages?saved=bot")) {
+        try (Events first = bob.events("GET /rooms/team/messages?saved=bot&from=now")) {
             bob.ok("POST /rooms/team/messages", "a=b c+ü");
             bob.ok("POST /rooms/team/messages", "two");
             JsonMap one = first.item();

@@ -190,7 +190,7 @@ final class StdioGatewayIT {
     @Test
     void savedPositionMovesOnlyByAck() throws Exception {
         publishNumbers(roomWithBob("saved", true), 0, 5, 0);
-        String params = "'room':'saved','saved':'bot','from':'beginning'";
+        String params = "'room':'saved','saved':'bot'";
         Json first = alice.open("subscribe", params);
         for (int i = 0; i < 5; i++) {
             alice.item(first);
@@ -262,6 +262,38 @@ final class StdioGatewayIT {
         assertThat(alice.item(late).bool("after_loss")).isEmpty();
         alice.ask("publish", "'room':'brief','text':'next'");
         assertThat(alice.item(current).bool("after_loss")).isEmpty();
+    }
+
+    @Test
+    void lossEndsASavedSubscriptionOnce() throws Exception {
+        String params = loseMessages("gap");
+
+        assertThat(alice.errorCode(alice.open("subscribe", params))).isEqualTo("messages-lost");
+        assertThat(alice.text(alice.open("subscribe", params))).startsWith("x");
+    }
+
+    @Test
+    void itemOfALossComesUntilItIsConfirmed() throws Exception {
+        String params = loseMessages("told") + ",'loss_items':true";
+        for (int confirmed = 0; confirmed <= 1; confirmed++) {
+            Json stream = alice.open("subscribe", params);
+            assertThat(alice.item(stream).requiredText("loss")).contains("expired unread");
+            alice.tell("ack", stream, "'seq':" + confirmed);
+            alice.tell("cancel", stream, "");
+        }
+
+        assertThat(alice.text(alice.open("subscribe", params))).startsWith("x");
+    }
+
+    /** Returns the params of a saved reader whose next messages have expired. */
+    private static String loseMessages(String room) throws Exception {
+        alice.ask("rooms.create", "'subject':'" + room + "','history':{'max_bytes':2097152}");
+        String params = "'room':'" + room + "','saved':'bot'";
+        alice.tell("cancel", alice.open("subscribe", params), "");
+        for (int i = 0; i < 8; i++) {
+            alice.ask("publish", "'room':'" + room + "','text':'" + "x".repeat(400_000) + "'");
+        }
+        return params;
     }
 
     @Test

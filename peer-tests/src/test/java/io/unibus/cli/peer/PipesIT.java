@@ -132,7 +132,7 @@ final class PipesIT {
     void savedPositionMovesExactlyOverWhatWasPrinted() {
         room("jobs", "--history 1h");
         succeeded(send("jobs", "before the first start\n"));
-        assertThat(listen("--from saved --until-end jobs")).isEmpty();
+        assertThat(listen("--from saved --else now --until-end jobs")).isEmpty();
         succeeded(send("jobs", "1\n2\n3\n4\n5\n6\n"));
 
         assertThat(listen("--from saved --raw --count 2 jobs")).isEqualTo("1\n2\n");
@@ -146,8 +146,8 @@ final class PipesIT {
         room("invited", "--history 1h");
         succeeded(send("invited", "1\n2\n"));
 
-        assertThat(listen("--from saved --else all --raw --count 1 invited")).isEqualTo("1\n");
-        assertThat(listen("--from saved --else all --raw --until-end invited")).isEqualTo("2\n");
+        assertThat(listen("--from saved --raw --count 1 invited")).isEqualTo("1\n");
+        assertThat(listen("--from saved --else now --raw --until-end invited")).isEqualTo("2\n");
     }
 
     @Test
@@ -156,13 +156,27 @@ final class PipesIT {
         assertThat(listen("--from saved --until-end small")).isEmpty();
         succeeded(send("small --wait", ("x".repeat(400_000) + "\n").repeat(4)));
 
-        CommandRun late = succeeded(run("bob", "listen --from saved --until-end small", ""));
+        CommandRun late = run("bob", "listen --from saved --until-end small", "");
 
+        assertThat(late.exitCode()).isEqualTo(1);
         assertThat(late.out().lines().count()).isEqualTo(2);
         assertThat(late.err().lines().filter(line -> line.contains("expired unread")))
                 .singleElement()
                 .asString()
                 .contains("2 frames");
+        assertThat(listen("--from saved --until-end small")).isEmpty();
+    }
+
+    @Test
+    void lossEndsASavedReaderThatFollows() {
+        room("tiny", "--history 1h --history-bytes 1M");
+        assertThat(listen("--from saved --until-end tiny")).isEmpty();
+        succeeded(send("tiny --wait", ("x".repeat(400_000) + "\n").repeat(4)));
+
+        CommandRun late = run("bob", "listen --from saved tiny", "");
+
+        assertThat(late.exitCode()).isEqualTo(1);
+        assertThat(late.err()).contains("has lost messages");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.receive;
 
+import io.unibus.client.MessageLoss;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.bus.BusMessage;
@@ -9,6 +10,7 @@ import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.state.RoomMemory;
 import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.RoomId;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -39,16 +41,18 @@ public interface FrameInput {
     /**
      * Calls a handler with messages, beginning at a position. Returns the action that ends this.
      *
+     * @param onLoss called in the place of what a history has lost; without it, a loss ends the client of a saved reader
      * @throws ProblemException {@code room-without-history}
      */
-    Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler);
+    Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler, Optional<Consumer<MessageLoss>> onLoss);
 
     /**
      * Calls a handler with messages, beginning at a position, and pauses whenever it returns false.
      *
      * @throws ProblemException {@code room-without-history}
      */
-    ManualSubscription subscribeManually(ReadStart start, Predicate<DecodedMessage> handler);
+    ManualSubscription subscribeManually(
+            ReadStart start, Predicate<DecodedMessage> handler, Optional<Predicate<MessageLoss>> onLoss);
 
     /**
      * Returns the messages between a position and now.

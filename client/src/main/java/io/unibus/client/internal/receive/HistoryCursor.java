@@ -17,6 +17,7 @@ import io.unibus.protocol.frame.FrameRefusedException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -43,13 +44,15 @@ final class HistoryCursor implements AutoCloseable {
      * The result of {@link #verify}.
      *
      * @param last the last position of the history
+     * @param rollback present if the history went back
      */
-    record Verification(long last, boolean wentBack) {}
+    record Verification(long last, Optional<MessageLoss> rollback) {}
 
     private final Context context;
     private final HistoryDecoder decoder;
     private final long begunAfter;
     private final ArrayDeque<StoredFrame> page = new ArrayDeque<>();
+    private final List<HistoryGap> gaps = new ArrayList<>();
     private long position;
 
     /** The position up to which a reader has handled everything before. Nothing is reported of those frames again. */
@@ -118,6 +121,27 @@ final class HistoryCursor implements AutoCloseable {
     }
 
     /**
+     * Returns the gaps since the last call, which come before the messages that {@link #next} has just returned. A gap is returned
+     * again until the cursor is behind it, since a subscriber may join within it.
+     */
+    List<HistoryGap> takeGaps() {
+        if (gaps.isEmpty()) {
+            return List.of();
+        }
+        List<HistoryGap> taken = List.copyOf(gaps);
+        gaps.removeIf(gap -> gap.through() <= position);
+        return taken;
+    }
+
+    private void noteGap(long through, MessageLoss.Cause cause, long lostFrames) {
+        gaps.add(new HistoryGap(
+                through,
+                anchor,
+                Optional.of(context.reports().lossOf(cause, lostFrames)).filter(loss -> lostFrames > 0),
+                Optional.ofNullable(page.peek()).map(StoredFrame::storedAt)));
+    }
+
+    /**
      * Checks that the history still has what this reader has passed. If not, reports that, and goes back to the first frame
      * that was stored since.
      *
@@ -142,7 +166,7 @@ final class HistoryCursor implements AutoCloseable {
                     .filter(frame -> frame.position() == position)
                     .forEach(decoder::beginsAfter);
             noteVerified();
-            return new Verification(probe.last(), false);
+            return new Verification(probe.last(), Optional.empty());
         }
         if (!differs && lateAnswers++ < HistoryPages.MAX_LATE_ANSWERS) {
             throw new UnreachableException("the node does not know position " + reached + " of the history yet");
@@ -154,10 +178,12 @@ final class HistoryCursor implements AutoCloseable {
                 : anchorAt(resumed, context.pages().at(resumed));
         position = resumed;
         handled = resumed;
+        gaps.clear();
         dropPage();
         noteVerified();
         context.reports().lost(MessageLoss.Cause.ROLLED_BACK, reached - common);
-        return new Verification(probe.last(), true);
+        return new Verification(
+                probe.last(), Optional.of(context.reports().lossOf(MessageLoss.Cause.ROLLED_BACK, reached - common)));
     }
 
     private void noteVerified() {
@@ -283,12 +309,14 @@ final class HistoryCursor implements AutoCloseable {
     }
 
     private void skipTo(long later) {
-        if (!pageLost.ranges().isEmpty() && pageLost.countBetween(position, later) > 0) {
-            decoder.followsLoss();
-            report(MessageLoss.Cause.DAMAGED, pageLost.countBetween(Math.max(position, handled), later));
-        }
         if (later > position) {
+            long damaged = pageLost.countBetween(passed(), later);
+            if (pageLost.countBetween(position, later) > 0) {
+                decoder.followsLoss();
+                report(MessageLoss.Cause.DAMAGED, damaged);
+            }
             anchorTo(FrameAnchor.withoutFrame(later, pageReadAt));
+            noteGap(later, MessageLoss.Cause.DAMAGED, damaged);
         }
         position = later;
     }
@@ -310,11 +338,12 @@ final class HistoryCursor implements AutoCloseable {
         long damaged = pageLost.countBetween(passed, beginning);
         report(MessageLoss.Cause.EXPIRED, beginning - passed - damaged);
         report(MessageLoss.Cause.DAMAGED, damaged);
+        page.addAll(fetched.frames());
         if (beginning > passed) {
             handled = beginning;
             anchorTo(FrameAnchor.withoutFrame(beginning, pageReadAt));
+            noteGap(beginning, damaged > 0 ? MessageLoss.Cause.DAMAGED : MessageLoss.Cause.EXPIRED, beginning - passed);
         }
-        page.addAll(fetched.frames());
         decoder.prepare(fetched.frames());
         pageThrough = Math.min(fetched.through(), fetched.last());
         pageFetchedAt = context.nanoTime().getAsLong();

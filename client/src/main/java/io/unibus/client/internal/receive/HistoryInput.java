@@ -1,5 +1,6 @@
 package io.unibus.client.internal.receive;
 
+import io.unibus.client.MessageLoss;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.bus.BusMessage;
@@ -107,15 +108,38 @@ public final class HistoryInput implements FrameInput {
 
     /** Returns the last position of the history. */
     private long verify(HistoryCursor cursor) {
+        passGaps(cursor, parts.dispatcher().subscribers());
         HistoryCursor.Verification found = cursor.verify(true);
         isInDoubt = false;
-        if (found.wentBack()) {
+        found.rollback().ifPresent(loss -> {
             rollbacks.incrementAndGet();
-            parts.dispatcher()
-                    .subscribers()
-                    .forEach(subscriber -> subscriber.rewindTo(cursor.position(), cursor.anchor()));
-        }
+            parts.dispatcher().subscribers().forEach(subscriber -> rewind(subscriber, cursor, loss));
+        });
         return found.last();
+    }
+
+    private void rewind(MessageSubscriber subscriber, HistoryCursor cursor, MessageLoss loss) {
+        MessagePosition back = MessagePosition.endOf(cursor.position());
+        if (subscriber.rewindsTo(back)) {
+            parts.dispatcher().deliverLoss(subscriber, loss, back, cursor.anchor());
+        }
+    }
+
+    private void passGaps(HistoryCursor cursor, List<MessageSubscriber> subscribers) {
+        cursor.takeGaps().forEach(gap -> subscribers.forEach(subscriber -> pass(subscriber, gap)));
+    }
+
+    private void pass(MessageSubscriber subscriber, HistoryGap gap) {
+        MessagePosition behind = MessagePosition.endOf(gap.through());
+        if (subscriber.awaits(behind)) {
+            Optional<MessageLoss> loss = gap.loss().filter(any -> !subscriber.skipsAllBefore(gap.nextStoredAt()));
+            if (loss.isPresent()) {
+                parts.dispatcher().deliverLoss(subscriber, loss.get(), behind, gap.anchor());
+            } else {
+                subscriber.passing(gap.anchor());
+                subscriber.moveTo(behind);
+            }
+        }
     }
 
     private void readUntil(HistoryCursor cursor, long until) {
@@ -130,6 +154,7 @@ public final class HistoryInput implements FrameInput {
 
     private void deliver(HistoryCursor cursor, List<DecodedMessage> messages) {
         List<MessageSubscriber> subscribers = parts.dispatcher().subscribers();
+        passGaps(cursor, subscribers);
         subscribers.forEach(subscriber -> subscriber.passing(cursor.anchor()));
         isWithinFrame = true;
         if (parts.dispatcher().deliver(messages, subscribers)) {
@@ -198,17 +223,19 @@ public final class HistoryInput implements FrameInput {
     }
 
     @Override
-    public Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler) {
+    public Runnable subscribe(
+            ReadStart start, Consumer<DecodedMessage> handler, Optional<Consumer<MessageLoss>> onLoss) {
         Optional<PositionStore> saved = openSaved(start);
-        MessageSubscriber subscriber = MessageSubscriber.automatic(handler, start.maxAge(), saved, parts.runtime());
+        MessageSubscriber subscriber = MessageSubscriber.automatic(handler, onLoss, start, saved, parts);
         begin(subscriber, start, saved);
         return () -> close(subscriber);
     }
 
     @Override
-    public ManualSubscription subscribeManually(ReadStart start, Predicate<DecodedMessage> handler) {
+    public ManualSubscription subscribeManually(
+            ReadStart start, Predicate<DecodedMessage> handler, Optional<Predicate<MessageLoss>> onLoss) {
         Optional<PositionStore> saved = openSaved(start);
-        MessageSubscriber subscriber = MessageSubscriber.manual(handler, start.maxAge(), saved, parts.runtime());
+        MessageSubscriber subscriber = MessageSubscriber.manual(handler, onLoss, start, saved, parts);
         begin(subscriber, start, saved);
         return new ManualSubscription() {
             @Override
@@ -273,6 +300,7 @@ public final class HistoryInput implements FrameInput {
         private final MessageSubscriber subscriber;
         private final ReaderOrigin origin;
         private Optional<HistoryCursor> own = Optional.empty();
+        private boolean hasReadFrame;
 
         CatchUp(MessageSubscriber subscriber, ReaderOrigin origin) {
             this.subscriber = subscriber;
@@ -321,17 +349,24 @@ public final class HistoryInput implements FrameInput {
 
         /** Returns the last position of the history. Each try asks again, since a restore may have ended the one before. */
         private long verifyOwn(HistoryCursor cursor) {
+            passOwnGaps(cursor);
             HistoryCursor.Verification found = cursor.verify(origin.wasSaved());
-            if (found.wentBack()) {
-                subscriber.rewindTo(cursor.position(), cursor.anchor());
-            }
+            found.rollback().ifPresent(loss -> rewind(subscriber, cursor, loss));
             return found.last();
+        }
+
+        private void passOwnGaps(HistoryCursor cursor) {
+            for (HistoryGap gap : cursor.takeGaps()) {
+                pass(subscriber, !hasReadFrame && origin.precedesBeginning(gap) ? gap.withoutLoss() : gap);
+            }
         }
 
         private void readPast(HistoryCursor cursor, long until) {
             for (boolean hasMore = true; hasMore && !isOver(); ) {
                 Optional<List<DecodedMessage>> frame = cursor.next(until);
                 hasMore = frame.isPresent();
+                passOwnGaps(cursor);
+                hasReadFrame |= hasMore;
                 subscriber.passing(cursor.anchor());
                 if (parts.dispatcher().deliver(frame.orElse(List.of()), List.of(subscriber))) {
                     subscriber.advanceTo(MessagePosition.endOf(cursor.position()));

@@ -92,11 +92,12 @@ public final class HistoryScan implements AutoCloseable {
     }
 
     private boolean readFrame() {
-        if (needsVerification && cursor.verify(true).wentBack()) {
+        if (needsVerification && cursor.verify(true).rollback().isPresent()) {
             after = MessagePosition.endOf(cursor.position());
         }
         needsVerification = false;
         Optional<List<DecodedMessage>> frame = cursor.next(last);
+        cursor.takeGaps(); // the listener has been told of the losses
         frame.ifPresent(all -> all.stream().filter(this::counts).forEach(messages::add));
         return frame.isPresent();
     }

@@ -18,6 +18,7 @@ public final class LaneInbox {
 
     private final TaskQueue tasks;
     private final BooleanSupplier isClosed;
+    private final Consumer<Throwable> onFailure;
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong droppedFrames = new AtomicLong();
 
@@ -25,6 +26,7 @@ public final class LaneInbox {
     public LaneInbox(ClientRuntime runtime, BooleanSupplier isClosed, Consumer<Throwable> onFailure) {
         this.tasks = new TaskQueue(runtime, ClientRuntime.Work.HANDLERS, onFailure);
         this.isClosed = isClosed;
+        this.onFailure = onFailure;
     }
 
     /** Adds a task, which is left out once the lane is closed. It is repeated after a transient failure, see {@link TaskQueue}. */
@@ -60,6 +62,11 @@ public final class LaneInbox {
             runIfOpen(handling);
             waitingBytes.addAndGet(-length);
         });
+    }
+
+    /** Passes on a failure as if a task had thrown it. */
+    void fail(Throwable failure) {
+        onFailure.accept(failure);
     }
 
     private void runIfOpen(Runnable task) {

@@ -36,7 +36,11 @@ public final class LaneReports {
     }
 
     public void lost(MessageLoss.Cause cause, long frames) {
-        listener.onLoss(new MessageLoss(room, cause, frames));
+        listener.onLoss(lossOf(cause, frames));
+    }
+
+    MessageLoss lossOf(MessageLoss.Cause cause, long frames) {
+        return new MessageLoss(room, cause, frames);
     }
 
     public void falseCheckpoint(Optional<Endpoint> author) {

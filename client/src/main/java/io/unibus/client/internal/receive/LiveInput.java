@@ -98,12 +98,12 @@ public final class LiveInput implements FrameInput {
     }
 
     @Override
-    public Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler) {
+    public Runnable subscribe(
+            ReadStart start, Consumer<DecodedMessage> handler, Optional<Consumer<MessageLoss>> onLoss) {
         if (!start.isLive()) {
             throw withoutHistory();
         }
-        MessageSubscriber subscriber =
-                MessageSubscriber.automatic(handler, start.maxAge(), Optional.empty(), parts.runtime());
+        MessageSubscriber subscriber = MessageSubscriber.automatic(handler, onLoss, start, Optional.empty(), parts);
         wasSubscribed.set(true);
         parts.dispatcher().subscribers().add(subscriber);
         return () -> {
@@ -114,7 +114,8 @@ public final class LiveInput implements FrameInput {
     }
 
     @Override
-    public ManualSubscription subscribeManually(ReadStart start, Predicate<DecodedMessage> handler) {
+    public ManualSubscription subscribeManually(
+            ReadStart start, Predicate<DecodedMessage> handler, Optional<Predicate<MessageLoss>> onLoss) {
         throw withoutHistory();
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.receive;
 
+import io.unibus.client.MessageLoss;
 import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.state.MessagePosition;
@@ -40,8 +41,8 @@ public final class MessageDispatcher {
     }
 
     /**
-     * Passes the messages of a frame to some subscribers, and moves their positions. A message whose handler throws counts as
-     * handled, unless the dispatcher was stopped meanwhile, which may be the reason.
+     * Passes the messages of a frame to some subscribers, and moves their positions. A saved reader whose handler throws ends before
+     * that message. For others it counts as handled, unless the dispatcher was stopped meanwhile, which may be the reason.
      *
      * @return whether all count as handled
      */
@@ -64,7 +65,23 @@ public final class MessageDispatcher {
         running.incrementAndGet();
         try {
             return !isStopped()
-                    && (!subscriber.wants(message) || call(() -> subscriber.call(message, position)) || !isStopped());
+                    && (!subscriber.wants(message)
+                            || call(subscriber, () -> subscriber.call(message, position))
+                            || !isStopped());
+        } finally {
+            running.decrementAndGet();
+        }
+    }
+
+    /** Tells a subscriber of a loss, and moves it to the position at which reading goes on. One that cannot be told stays before it. */
+    void deliverLoss(
+            MessageSubscriber subscriber, MessageLoss loss, MessagePosition next, Optional<FrameAnchor> anchor) {
+        running.incrementAndGet();
+        try {
+            if (isStopped() || (!call(subscriber, () -> subscriber.lose(loss, next, anchor)) && isStopped())) {
+                subscriber.close();
+            }
+            subscriber.moveTo(next);
         } finally {
             running.decrementAndGet();
         }
@@ -80,11 +97,18 @@ public final class MessageDispatcher {
         }
     }
 
-    /** Runs a handler, reports what it throws, and returns whether it has thrown nothing. */
-    private boolean call(Runnable handler) {
+    /** Runs a handler of a subscriber, and returns whether it has thrown nothing. */
+    private boolean call(MessageSubscriber subscriber, Runnable handler) {
+        Optional<Throwable> failure = call(handler);
+        failure.filter(any -> !isStopped()).ifPresent(subscriber::handlerFailed);
+        return failure.isEmpty();
+    }
+
+    /** Runs a handler, and reports and returns what it throws. */
+    private Optional<Throwable> call(Runnable handler) {
         Optional<Throwable> failure = ClientFailures.thrownBy(handler);
         Thread.interrupted(); // an interrupt of this handler does not concern the next message
         failure.ifPresent(reports::handlerFailed);
-        return failure.isEmpty();
+        return failure;
     }
 }

@@ -1,11 +1,13 @@
 package io.unibus.client.internal.receive;
 
+import io.unibus.client.MessageLoss;
+import io.unibus.client.SavedReaderException;
 import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.state.MessagePosition;
 import io.unibus.client.internal.state.PositionStore;
 import io.unibus.protocol.frame.ReplayMarks;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -16,11 +18,15 @@ import java.util.function.Predicate;
  * messages, and close it.
  */
 final class MessageSubscriber {
+    /** The time for which the end after a loss waits for confirmations. Without them, the next start comes to that loss again. */
+    private static final Duration CONFIRMATION_LIMIT = Duration.ofMinutes(1);
+
     private final Predicate<DecodedMessage> handler;
+    private final Optional<Predicate<MessageLoss>> onLoss;
     private final boolean needsConfirmation;
-    private final Optional<Duration> maxAge;
+    private final ReadStart start;
     private final Optional<SavedProgress> saved;
-    private final InstantSource clock;
+    private final FrameInput.Parts parts;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** The position up to which everything was handled; empty in a room without history. */
@@ -31,55 +37,75 @@ final class MessageSubscriber {
 
     private boolean isPaused;
 
+    /** True once it has come to a loss that ends it. It stays paused then. */
+    private boolean isEnding;
+
     private MessageSubscriber(
             Predicate<DecodedMessage> handler,
+            Optional<Predicate<MessageLoss>> onLoss,
             boolean needsConfirmation,
-            Optional<Duration> maxAge,
+            ReadStart start,
             Optional<PositionStore> saved,
-            InstantSource clock) {
+            FrameInput.Parts parts) {
         this.handler = handler;
+        this.onLoss = onLoss;
         this.needsConfirmation = needsConfirmation;
-        this.maxAge = maxAge;
+        this.start = start;
         this.saved = saved.map(SavedProgress::new);
-        this.clock = clock;
+        this.parts = parts;
     }
 
     /**
      * Returns a subscriber for which a message is handled when the handler has returned.
      *
-     * @param maxAge older messages are skipped
      * @param saved stores the position of the last handled message
      */
     static MessageSubscriber automatic(
             Consumer<DecodedMessage> handler,
-            Optional<Duration> maxAge,
+            Optional<Consumer<MessageLoss>> onLoss,
+            ReadStart start,
             Optional<PositionStore> saved,
-            InstantSource clock) {
-        Predicate<DecodedMessage> neverPausing = message -> {
-            handler.accept(message);
-            return true;
-        };
-        return new MessageSubscriber(neverPausing, false, maxAge, saved, clock);
+            FrameInput.Parts parts) {
+        return new MessageSubscriber(
+                neverPausing(handler), onLoss.map(MessageSubscriber::neverPausing), false, start, saved, parts);
     }
 
-    /** Returns a subscriber that pauses when its handler returns false, and saves only what is {@linkplain #confirm confirmed}. */
+    private static <T> Predicate<T> neverPausing(Consumer<T> handler) {
+        return value -> {
+            handler.accept(value);
+            return true;
+        };
+    }
+
+    /** Returns a subscriber that pauses when a handler returns false, and saves only what is {@linkplain #confirm confirmed}. */
     static MessageSubscriber manual(
             Predicate<DecodedMessage> handler,
-            Optional<Duration> maxAge,
+            Optional<Predicate<MessageLoss>> onLoss,
+            ReadStart start,
             Optional<PositionStore> saved,
-            InstantSource clock) {
-        return new MessageSubscriber(handler, true, maxAge, saved, clock);
+            FrameInput.Parts parts) {
+        return new MessageSubscriber(handler, onLoss, true, start, saved, parts);
     }
 
     /** Returns whether the handler is to be called with a message. */
     boolean wants(DecodedMessage message) {
-        return !isClosed()
-                && !isPaused
-                && isAhead(message.position())
-                && maxAge.filter(age -> message.origin()
-                                .sentAt()
-                                .isBefore(clock.instant().minus(age)))
-                        .isEmpty();
+        return awaits(message.position()) && !isTooOld(message.origin().sentAt());
+    }
+
+    /** Returns whether it is reading, and has yet to pass a position. */
+    boolean awaits(MessagePosition position) {
+        return !isClosed() && !isPaused && isAhead(position);
+    }
+
+    /** Returns whether all messages before a time are too old for it, so that it does not miss them. */
+    boolean skipsAllBefore(Optional<Instant> time) {
+        return time.filter(this::isTooOld).isPresent();
+    }
+
+    private boolean isTooOld(Instant time) {
+        return start.maxAge()
+                .filter(age -> time.isBefore(parts.runtime().instant().minus(age)))
+                .isPresent();
     }
 
     /** @param after the position that is reached with this message */
@@ -90,6 +116,37 @@ final class MessageSubscriber {
         if (!handler.test(message)) {
             reached = Optional.of(after);
             isPaused = true;
+        }
+    }
+
+    /** Calls the handler of losses. A saved reader without one ends its client, as soon as its position is behind the loss. */
+    void lose(MessageLoss loss, MessagePosition next, Optional<FrameAnchor> there) {
+        anchor = there;
+        if (onLoss.isPresent()) {
+            if (needsConfirmation) {
+                saved.ifPresent(progress -> progress.holdFor(next, there));
+            }
+            isPaused |= !onLoss.get().test(loss);
+        } else if (saved.isPresent()) {
+            isPaused = true;
+            isEnding = true;
+            moveTo(next);
+            Runnable end = () -> fail(new SavedReaderException(start.savedAs().orElseThrow(), loss));
+            saved.get().whenConfirmed(end);
+            if (!isClosed()) {
+                parts.runtime().schedule(CONFIRMATION_LIMIT, end);
+            }
+        }
+    }
+
+    /** Ends a saved reader before the message at which its handler has thrown. */
+    void handlerFailed(Throwable failure) {
+        start.savedAs().ifPresent(name -> fail(new SavedReaderException(parts.room(), name, failure)));
+    }
+
+    private void fail(SavedReaderException reason) {
+        if (close()) {
+            parts.inbox().fail(reason);
         }
     }
 
@@ -118,14 +175,13 @@ final class MessageSubscriber {
         }
     }
 
-    /** Goes back to a position after the history did, if it is beyond it. */
-    void rewindTo(long position, Optional<FrameAnchor> there) {
-        MessagePosition end = MessagePosition.endOf(position);
-        if (!isClosed() && !isAhead(end)) {
-            reached = Optional.of(end);
-            anchor = there;
-            saved.ifPresent(progress -> progress.rewindTo(end, there));
+    /** Handles that the history went back to a position. Returns whether that is a loss for it, since it had come so far. */
+    boolean rewindsTo(MessagePosition position) {
+        if (isAhead(position)) {
+            return false;
         }
+        saved.ifPresent(SavedProgress::noteRollback);
+        return !isClosed() && !isEnding;
     }
 
     /** Notes the frame whose messages follow. */
@@ -146,8 +202,8 @@ final class MessageSubscriber {
     /** Ends a pause, and returns the position at which it began; empty if there was none. */
     Optional<MessagePosition> resume() {
         boolean wasPaused = isPaused;
-        isPaused = false;
-        return reached.filter(position -> wasPaused && !isClosed());
+        isPaused = isEnding;
+        return reached.filter(position -> wasPaused && !isEnding && !isClosed());
     }
 
     /** Stores what is known of the frames up to a position; see {@link SavedProgress#saveContext}. */

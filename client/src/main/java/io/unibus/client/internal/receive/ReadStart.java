@@ -24,6 +24,11 @@ public record ReadStart(
         AGO
     }
 
+    /** Returns whether a reader without a saved position begins with the oldest frame that is left. */
+    public boolean isBeginning() {
+        return kind == Kind.AFTER && after.position() == 0;
+    }
+
     /** Returns whether it needs no history. */
     boolean isLive() {
         return kind == Kind.NOW && savedAs.isEmpty();
@@ -38,8 +43,7 @@ public record ReadStart(
     public MessagePosition resolve(HistoryPages pages, HistoryPage range, Instant now) {
         return switch (kind) {
             case NOW -> MessagePosition.endOf(range.last());
-            case AFTER ->
-                after.position() == 0 ? MessagePosition.endOf(range.lost().before(range.beginning())) : after;
+            case AFTER -> isBeginning() ? MessagePosition.endOf(range.lost().before(range.beginning())) : after;
             case AGO -> MessagePosition.endOf(pages.before(now.minus(ago)));
         };
     }

@@ -80,6 +80,11 @@ final class ReaderOrigin {
         });
     }
 
+    /** Returns whether a gap lies before the oldest frame that a first start at the beginning finds, so that it is no loss. */
+    boolean precedesBeginning(HistoryGap gap) {
+        return !wasSaved && start.isBeginning() && gap.hasExpired() && gap.through() <= last();
+    }
+
     boolean wasSaved() {
         return wasSaved;
     }

@@ -29,8 +29,14 @@ final class SavedProgress {
     private boolean isSaved = true;
     private boolean isReleased;
 
+    /** The number of times that the history went back behind this reader, and how many of them the stored position follows. */
+    private int rollbacks;
+
+    private int writtenRollbacks;
+    private Runnable onConfirmed = () -> {};
+
     /** @param anchor empty if the stored one stays */
-    private record Place(MessagePosition position, Optional<FrameAnchor> anchor) {}
+    private record Place(MessagePosition position, Optional<FrameAnchor> anchor, int rollbacks) {}
 
     SavedProgress(PositionStore store) {
         this.store = store;
@@ -42,14 +48,14 @@ final class SavedProgress {
             unconfirmed.remove();
             confirmed++;
         }
-        Place place = new Place(message, anchor);
+        Place place = new Place(message, anchor, rollbacks);
         unconfirmed.add(place);
         reached = Optional.of(place);
     }
 
     /** Records how far the subscriber has come. */
     synchronized void moveTo(MessagePosition position, Optional<FrameAnchor> anchor) {
-        Place place = new Place(position, anchor);
+        Place place = new Place(position, anchor, rollbacks);
         reached = Optional.of(place);
         if (unconfirmed.isEmpty()) {
             write(place);
@@ -57,37 +63,46 @@ final class SavedProgress {
     }
 
     /** Confirms messages until that many are confirmed in all. */
-    synchronized void confirm(long count) {
+    void confirm(long count) {
+        moveOver(count).run();
+    }
+
+    /** Returns what is due afterwards, which must run without the lock. */
+    private synchronized Runnable moveOver(long count) {
         Optional<Place> last = Optional.empty();
         for (; confirmed < count && !unconfirmed.isEmpty(); confirmed++) {
             last = Optional.of(unconfirmed.remove());
         }
         last.flatMap(message -> unconfirmed.isEmpty() ? reached : Optional.of(message))
                 .ifPresent(this::write);
+        return unconfirmed.isEmpty() ? onConfirmed : () -> {};
     }
 
-    /** Goes back after the history did. Its positions are used again, so no confirmation may lead beyond this one. */
-    synchronized void rewindTo(MessagePosition position, Optional<FrameAnchor> anchor) {
-        Place place = new Place(position, anchor);
-        for (int left = unconfirmed.size(); left > 0; left--) {
-            Place message = unconfirmed.remove();
-            unconfirmed.add(message.position().compareTo(position) > 0 ? place : message);
+    /** Runs an action, perhaps several times, as soon as no message waits for its confirmation. */
+    void whenConfirmed(Runnable action) {
+        synchronized (this) {
+            onConfirmed = action;
         }
-        reached = Optional.of(place);
-        if (unconfirmed.isEmpty()
-                || written.filter(stored -> stored.compareTo(position) >= 0).isPresent()) {
-            save(
-                    position,
-                    () -> { // a kill in between leaves the old anchor, which shows the restore again
-                        store.write(position);
-                        writeAnchor(anchor);
-                    });
-        }
+        confirm(0);
+    }
+
+    /**
+     * Records that the history went back. Until the reader has passed that loss, the stored position keeps an anchor of the earlier
+     * history, which shows the next reader the loss again.
+     */
+    synchronized void noteRollback() {
+        rollbacks++;
     }
 
     /** Stores the anchor first, so that no kill leaves a position that it does not cover. */
     private void write(Place place) {
         save(place.position(), () -> {
+            if (place.rollbacks() != writtenRollbacks) {
+                store.write(place.position()); // a kill after this leaves the old anchor, which shows the restore again
+                writeAnchor(place.anchor());
+                writtenRollbacks = place.rollbacks();
+                return;
+            }
             if (place.anchor().isPresent() && !place.anchor().equals(writtenAnchor)) {
                 writeAnchor(place.anchor());
             }
@@ -118,7 +133,10 @@ final class SavedProgress {
 
     /** Stores what is known of the frames up to a position, if that is the saved one. Without it, more is read after a restart. */
     synchronized void saveContext(long position, Optional<ReplayMarks> replays, Optional<FrameAnchor> anchor) {
-        if (isReleased || !isSaved || !written.equals(Optional.of(MessagePosition.endOf(position)))) {
+        if (isReleased
+                || !isSaved
+                || rollbacks != writtenRollbacks
+                || !written.equals(Optional.of(MessagePosition.endOf(position)))) {
             return;
         }
         try {

@@ -54,7 +54,7 @@ final class LiveInputTest {
 
         ReadStart now = new ReadStart(
                 ReadStart.Kind.NOW, MessagePosition.endOf(0), Duration.ZERO, Optional.empty(), Optional.empty());
-        input.subscribe(now, message -> {});
+        input.subscribe(now, message -> {}, Optional.empty());
         input.sealed("", FRAME);
         runtime.runReady();
         assertThat(codec.decoded).isOne();

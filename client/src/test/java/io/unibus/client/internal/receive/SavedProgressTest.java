@@ -37,11 +37,17 @@ final class SavedProgressTest {
     void confirmationFromBeforeARestoreSkipsNothingAfterIt() {
         progress.moveTo(endOf(8), anchor(8));
         progress.holdFor(endOf(9), anchor(9));
-        progress.rewindTo(endOf(3), anchor(3));
-        assertThat(store.read()).contains(endOf(3));
+        progress.noteRollback();
+        progress.holdFor(endOf(3), anchor(3)); // the loss
         progress.holdFor(endOf(4), anchor(4));
 
         progress.confirm(1);
+        progress.saveContext(9, Optional.empty(), Optional.of(new FrameAnchor(9, Instant.EPOCH, 99)));
+        assertThat(store.anchor().flatMap(FrameAnchor::decode))
+                .as("the anchor that shows the restore to the next reader")
+                .isEqualTo(anchor(9));
+
+        progress.confirm(2);
 
         assertThat(store.read()).contains(endOf(3));
         assertThat(store.anchor().flatMap(FrameAnchor::decode)).isEqualTo(anchor(3));

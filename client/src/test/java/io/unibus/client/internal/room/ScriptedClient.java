@@ -124,7 +124,8 @@ final class ScriptedClient {
                 .input()
                 .subscribe(
                         now,
-                        message -> handler.accept(new String(message.content().bytes(), StandardCharsets.UTF_8)));
+                        message -> handler.accept(new String(message.content().bytes(), StandardCharsets.UTF_8)),
+                        Optional.empty());
     }
 
     CompletableFuture<Receipt> publish(RoomId room, String text) {
