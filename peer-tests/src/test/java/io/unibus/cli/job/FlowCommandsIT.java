@@ -345,12 +345,12 @@ final class FlowCommandsIT {
         assertThat(inShell("run kept </dev/null; run </dev/null; echo $?", "value put flows in"))
                 .contains("nothing was stored")
                 .endsWith("2\n");
-        assertThat(succeed("value get flows in")).isEqualTo("kept");
+        assertThat(succeed("value get flows in --json")).contains("\"text\":\"kept\"");
         assertThat(inShell("run '' </dev/null", "value put flows in")).doesNotContain("unibus:");
         assertThat(inShell("run text" + file + "; echo $?", "value put flows in"))
                 .contains("both TEXT and")
                 .endsWith("2\n");
-        assertThat(succeed("value get flows in")).isEmpty();
+        assertThat(succeed("value get flows in --json")).contains("\"text\":\"\"");
         assertThat(inShell("{ read l; run; }" + file, "value put flows in")).contains("the rest of");
         assertThat(inShell("{ read l; run -- -; }" + file + "; : | run -", "value put flows in"))
                 .doesNotContain("unibus:");
