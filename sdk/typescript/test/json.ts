@@ -44,7 +44,7 @@ test('json() refuses an object whose content it would drop', async () => {
 test('JSON may begin with a byte order mark', async () => {
   const input = { '~standard': { validate: (value: unknown) => ({ value }) } };
   const file = new TextEncoder().encode('\ufeff48\r\n');
-  assert.deepEqual([new FakeJob(file).json(), new FakeJob(file).json(input)], [48, 48]);
+  assert.deepEqual([new FakeJob(file).json(), new FakeJob(file).json(input), await new FakeCall(file).json()], [48, 48, 48]);
 });
 
 test('a returned object keeps the keys that no body has', async () => {
