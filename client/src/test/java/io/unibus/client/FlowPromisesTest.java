@@ -447,6 +447,17 @@ final class FlowPromisesTest {
     }
 
     @Test
+    void rightsThatTheQueueHasNotAppliedAreNoSuccess() {
+        BusRoom room = world.alice.in(scene.room);
+        world.alice.network.reachesBus = false;
+        world.cut(world.alice);
+
+        assertThatThrownBy(() -> room.allow(world.bob.endpoint(), MemberRights.READ))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("the rights are signed");
+    }
+
+    @Test
     void valuesGoOnWithoutAWorkerWhenTheyHaveFilledTheQueue() {
         world.alice.in(scene.room).upgrade();
         RoomValues values = scene.jobs(world.bob).values();
