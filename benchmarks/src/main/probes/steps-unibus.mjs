@@ -75,7 +75,7 @@ function startClient() {
       for (let turn = 0; turn < turns; turn++) {
         await waitUntil(`question ${turn} is open`, async () => (await job.question())?.name === `wait${turn}`, 20);
         await sleep(waitMs);
-        await job.answer(SIGNAL);
+        await job.answer(SIGNAL, { question: (await job.question())?.id });
       }
       await job.result();
     },

@@ -348,6 +348,18 @@ final class ConversationPromisesTest {
     }
 
     @Test
+    void salvageLeavesOutAMarkedJob() {
+        JobHandle deleted = scene.submit(JobRequest.to("absent").group("anna"));
+        JobHandle other = scene.submit(JobRequest.to("absent").group("bert"));
+
+        values.put(MARKS + deleted.id(), "");
+
+        assertThat(world.alice.in(scene.room).salvageJobs().jobs())
+                .extracting(job -> job.id())
+                .containsExactly(other.id());
+    }
+
+    @Test
     void markHidesNoJobWithoutAGroup() {
         JobHandle job = scene.submit(JOB.text("1"));
         job.await(LONG);

@@ -56,7 +56,7 @@ final class McpConnectCommand extends BusRoomCommand {
             names = "--from",
             paramLabel = "MEMBER",
             description = "Use only the server of this member, specified by public key or signed name. Can be repeated."
-                    + " Default: the members that offered it first.")
+                    + " Default: the member that offered it first. If several did, name one.")
     private List<String> workers = List.of();
 
     @Option(

@@ -69,7 +69,7 @@ final class PortConnectCommand extends BusRoomCommand {
             names = "--from",
             paramLabel = "MEMBER",
             description = "Use only the server of this member, specified by public key or signed name. Can be"
-                    + " repeated. Default: the members that offered it first.")
+                    + " repeated. Default: the member that offered it first. If several did, name one.")
     private List<String> workers = List.of();
 
     @Option(

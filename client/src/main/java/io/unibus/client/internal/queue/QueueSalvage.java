@@ -4,6 +4,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.queue.cron.CronLine;
+import io.unibus.client.internal.queue.conversation.DeletionMarks;
 import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
@@ -160,7 +161,14 @@ public final class QueueSalvage implements JobSalvage {
 
     @Override
     public List<JobInfo> jobs() {
-        return remains.ledger().jobs().stream().map(this::infoOf).toList();
+        return undeletedJobs().map(this::infoOf).toList();
+    }
+
+    /** Leaves out the jobs of deleted conversations, whose copies no mark would hide. */
+    private Stream<SalvageLedger.Job> undeletedJobs() {
+        Set<String> names = remains.ledger().values().stream().map(LedgerValue::name).collect(Collectors.toSet());
+        return remains.ledger().jobs().stream()
+                .filter(job -> job.source.terms().group().isEmpty() || !names.contains(DeletionMarks.nameFor(job.id)));
     }
 
     private boolean isCopied(SalvageLedger.Job job) {
@@ -231,7 +239,7 @@ public final class QueueSalvage implements JobSalvage {
         try (SalvageReader reader = new SalvageReader(host)) {
             readValues(reader, remains, (name, content) -> putIfAbsent(target.values(), name, content));
             List<SalvageLedger.Job> jobs =
-                    remains.ledger().jobs().stream().filter(this::isCopied).toList();
+                    undeletedJobs().filter(this::isCopied).toList();
             for (List<SalvageLedger.Job> part : partsOf(jobs, job -> job.source.record())) {
                 var records = reader.readSubmissions(
                         part.stream().map(job -> job.source).toList());

@@ -49,9 +49,14 @@ public final class DeletionMarks {
         return canCover(job) && has(job.id());
     }
 
+    /** Returns the name of the value that marks a job. */
+    public static String nameFor(BinaryId job) {
+        return PREFIX + job;
+    }
+
     private boolean has(BinaryId job) {
         synchronized (log.live()) {
-            return log.live().state().value(PREFIX + job).isPresent();
+            return log.live().state().value(nameFor(job)).isPresent();
         }
     }
 
@@ -81,7 +86,7 @@ public final class DeletionMarks {
             List<BinaryId> batch = unmarked.subList(start, Math.min(unmarked.size(), start + TurnValues.BATCH));
             PendingWrite write = new PendingWrite();
             batch.forEach(job -> write.offer(
-                    new QueueRecord.Value(PREFIX + job, Optional.empty(), Optional.of(EMPTY)),
+                    new QueueRecord.Value(nameFor(job), Optional.empty(), Optional.of(EMPTY)),
                     QueueBatch.MAX_RECORD_BYTES));
             List<PendingWrite.Effect> effects = log.writer().writeAndAwait(write);
             for (int i = 0; i < batch.size(); i++) {
