@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.codec.Curve25519Map;
 import io.unibus.client.internal.profile.ProfileLine;
 import io.unibus.client.internal.runtime.RequiredLibrary;
 import io.unibus.protocol.Endpoint;

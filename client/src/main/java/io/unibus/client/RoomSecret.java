@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.codec.Curve25519Map;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;

@@ -3,6 +3,7 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.unibus.client.internal.codec.Curve25519Map;
 import java.math.BigInteger;
 import java.util.HexFormat;
 import org.bouncycastle.math.ec.rfc7748.X25519;

@@ -4,11 +4,11 @@ import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.queue.cron.CronLine;
-import io.unibus.client.internal.queue.conversation.DeletionMarks;
 import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.log.DeletionMarks;
 import io.unibus.client.internal.queue.log.HeldFiles;
 import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.QueueFiles;
@@ -166,7 +166,8 @@ public final class QueueSalvage implements JobSalvage {
 
     /** Leaves out the jobs of deleted conversations, whose copies no mark would hide. */
     private Stream<SalvageLedger.Job> undeletedJobs() {
-        Set<String> names = remains.ledger().values().stream().map(LedgerValue::name).collect(Collectors.toSet());
+        Set<String> names =
+                remains.ledger().values().stream().map(LedgerValue::name).collect(Collectors.toSet());
         return remains.ledger().jobs().stream()
                 .filter(job -> job.source.terms().group().isEmpty() || !names.contains(DeletionMarks.nameFor(job.id)));
     }

@@ -2,9 +2,9 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.queue.conversation.DeletionMarks;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.log.DeletionMarks;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.job.JobDetails;

@@ -24,7 +24,11 @@ public interface FrameInput {
             MessageDispatcher dispatcher,
             LaneReports reports,
             RoomMemory memory,
-            ClientRuntime runtime) {}
+            ClientRuntime runtime) {
+        MessageSubscriber.Parts ofSubscriber() {
+            return new MessageSubscriber.Parts(room, inbox, runtime);
+        }
+    }
 
     /** Handles a frame that the bus has delivered. Never blocks. */
     void arrived(BusMessage message);

@@ -226,7 +226,7 @@ public final class HistoryInput implements FrameInput {
     public Runnable subscribe(
             ReadStart start, Consumer<DecodedMessage> handler, Optional<Consumer<MessageLoss>> onLoss) {
         Optional<PositionStore> saved = openSaved(start);
-        MessageSubscriber subscriber = MessageSubscriber.automatic(handler, onLoss, start, saved, parts);
+        MessageSubscriber subscriber = MessageSubscriber.automatic(handler, onLoss, start, saved, parts.ofSubscriber());
         begin(subscriber, start, saved);
         return () -> close(subscriber);
     }
@@ -235,7 +235,7 @@ public final class HistoryInput implements FrameInput {
     public ManualSubscription subscribeManually(
             ReadStart start, Predicate<DecodedMessage> handler, Optional<Predicate<MessageLoss>> onLoss) {
         Optional<PositionStore> saved = openSaved(start);
-        MessageSubscriber subscriber = MessageSubscriber.manual(handler, onLoss, start, saved, parts);
+        MessageSubscriber subscriber = MessageSubscriber.manual(handler, onLoss, start, saved, parts.ofSubscriber());
         begin(subscriber, start, saved);
         return new ManualSubscription() {
             @Override

@@ -103,7 +103,8 @@ public final class LiveInput implements FrameInput {
         if (!start.isLive()) {
             throw withoutHistory();
         }
-        MessageSubscriber subscriber = MessageSubscriber.automatic(handler, onLoss, start, Optional.empty(), parts);
+        MessageSubscriber subscriber =
+                MessageSubscriber.automatic(handler, onLoss, start, Optional.empty(), parts.ofSubscriber());
         wasSubscribed.set(true);
         parts.dispatcher().subscribers().add(subscriber);
         return () -> {

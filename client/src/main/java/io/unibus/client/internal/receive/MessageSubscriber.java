@@ -3,8 +3,10 @@ package io.unibus.client.internal.receive;
 import io.unibus.client.MessageLoss;
 import io.unibus.client.SavedReaderException;
 import io.unibus.client.internal.codec.DecodedMessage;
+import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.state.MessagePosition;
 import io.unibus.client.internal.state.PositionStore;
+import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.ReplayMarks;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +20,9 @@ import java.util.function.Predicate;
  * messages, and close it.
  */
 final class MessageSubscriber {
+    /** The parts of its room that a subscriber uses. */
+    record Parts(RoomId room, LaneInbox inbox, ClientRuntime runtime) {}
+
     /** The time for which the end after a loss waits for confirmations. Without them, the next start comes to that loss again. */
     private static final Duration CONFIRMATION_LIMIT = Duration.ofMinutes(1);
 
@@ -26,7 +31,7 @@ final class MessageSubscriber {
     private final boolean needsConfirmation;
     private final ReadStart start;
     private final Optional<SavedProgress> saved;
-    private final FrameInput.Parts parts;
+    private final Parts parts;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** The position up to which everything was handled; empty in a room without history. */
@@ -46,7 +51,7 @@ final class MessageSubscriber {
             boolean needsConfirmation,
             ReadStart start,
             Optional<PositionStore> saved,
-            FrameInput.Parts parts) {
+            Parts parts) {
         this.handler = handler;
         this.onLoss = onLoss;
         this.needsConfirmation = needsConfirmation;
@@ -65,7 +70,7 @@ final class MessageSubscriber {
             Optional<Consumer<MessageLoss>> onLoss,
             ReadStart start,
             Optional<PositionStore> saved,
-            FrameInput.Parts parts) {
+            Parts parts) {
         return new MessageSubscriber(
                 neverPausing(handler), onLoss.map(MessageSubscriber::neverPausing), false, start, saved, parts);
     }
@@ -83,7 +88,7 @@ final class MessageSubscriber {
             Optional<Predicate<MessageLoss>> onLoss,
             ReadStart start,
             Optional<PositionStore> saved,
-            FrameInput.Parts parts) {
+            Parts parts) {
         return new MessageSubscriber(handler, onLoss, true, start, saved, parts);
     }
 

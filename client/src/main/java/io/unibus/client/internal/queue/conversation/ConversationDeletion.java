@@ -5,6 +5,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
+import io.unibus.client.internal.queue.log.DeletionMarks;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -46,10 +47,10 @@ final class ConversationDeletion {
         List<LedgerJob> ofGroup = jobsWhere(job -> job.terms().group().equals(group));
         List<StoredTurn> turns = stored();
         Set<BinaryId> jobs = withDescendants(ofGroup, jobsOf(turns, ofGroup));
-        List<BinaryId> unmarked = marks.put(jobs);
+        List<BinaryId> unmarked = new MarkWriter(log).put(jobs);
         boolean hadTurns = remove(turns);
         forgetFailed(jobs);
-        if (!marks.put(unmarked).isEmpty()) {
+        if (!new MarkWriter(log).put(unmarked).isEmpty()) {
             throw new ProblemException(
                     409,
                     QueueLimits.QUEUE_FULL,

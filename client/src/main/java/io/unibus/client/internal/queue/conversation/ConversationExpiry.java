@@ -70,7 +70,7 @@ final class ConversationExpiry implements LedgerObserver {
                 .flatMap(conversation -> StoredTurn.valuesOf(conversation.turns()).stream())
                 .toList());
         if (log.host().knowsTime()) {
-            values.sweep(new DeletionMarks(log).expiredAt(steadyNow()));
+            values.sweep(new MarkWriter(log).expiredAt(steadyNow()));
         }
     }
 

@@ -1,4 +1,4 @@
-package io.unibus.client;
+package io.unibus.client.internal.codec;
 
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -8,7 +8,7 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
  * The birational map from Ed25519 to X25519 public keys: u = (1 + y) / (1 - y) over 2^255 - 19 (RFC 7748, section 4.1).
  * Not constant-time, since it works on public values only.
  */
-final class Curve25519Map {
+public final class Curve25519Map {
     private static final int KEY_BYTES = 32;
     private static final BigInteger P = BigInteger.TWO.pow(255).subtract(BigInteger.valueOf(19));
 
@@ -20,7 +20,7 @@ final class Curve25519Map {
      * @throws IllegalArgumentException when it is not the canonical encoding of a point of the prime-order group other
      *     than the neutral one, which no honestly generated key is
      */
-    static byte[] toX25519(byte[] ed25519) {
+    public static byte[] toX25519(byte[] ed25519) {
         // Refuses y >= p, points off the curve, and points of small or mixed order.
         if (ed25519.length != KEY_BYTES || !Ed25519.validatePublicKeyFull(ed25519, 0)) {
             throw new IllegalArgumentException("it is not a valid Ed25519 public key");
