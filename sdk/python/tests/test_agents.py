@@ -317,9 +317,12 @@ class ToolTest(FakeTest):
     @asynchronous
     async def test_result_that_cannot_be_stored_fails_the_job_and_its_call_is_completed(self) -> None:
         for tool, code in (object, "invalid-value"), (lambda: "x" * (17 << 20), "too-large"):
+            job, work = FakeJob("Go", conversation=self.anna), mock.Mock(side_effect=tool, __name__="pay")
             with self.assertLogs("unibus"), self.fails(code):
-                await FakeJob("Go", conversation=self.anna).run(using(tool))
-        self.assertEqual(await self.states(), ["done"] * 2)
+                await job.run(using(work))
+            self.assertEqual((await self.states())[-1], "done")
+            self.assertIn("was completed, but its result is lost", (await job.run(using(work))).text)
+            work.assert_called_once()
 
     @asynchronous
     async def test_tool_that_swallows_the_error_of_its_approval_is_not_completed(self) -> None:
@@ -434,6 +437,16 @@ class ApprovalTest(FakeTest):
             await self.job.run(using(refund))
 
     @asynchronous
+    async def test_deployment_asks_its_question_after_the_open_one(self) -> None:
+        for text in "Pay?", "Pay now?":
+            with self.assertRaisesRegex(AssertionError, "the answer to"):
+                await self.job.run(using(lambda text=text: approve(text)))
+        for _ in range(2):
+            self.job.answer("_lambda_", "Approve")
+        await self.job.run(using(lambda: approve("Pay now?")))
+        self.assertEqual([each.text for each in self.job.asked], ["Pay?", "Pay now?"])
+
+    @asynchronous
     async def test_thread_waits_for_the_answer_in_each_way(self) -> None:
         loop = asyncio.get_running_loop()
         ways = {
@@ -461,6 +474,7 @@ class ApprovalTest(FakeTest):
         for tool in forgets, detaches:
             with self.subTest(tool.__name__), self.assertLogs("unibus"), self.fails("approval-not-awaited", tool.__name__):
                 await FakeJob("Go", conversation=self.anna).run(using(tool))
+        await asyncio.gather(*tasks, return_exceptions=True)  # or a later test gets the log of its error
         self.assertEqual(await self.states(), ["done"] * 2)
 
     @asynchronous

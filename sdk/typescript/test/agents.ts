@@ -167,6 +167,30 @@ test('a result that cannot be stored fails the job, and the next turn learns of 
   assert.match(await recited(conversation, 'And?'), /pay\({}\) was completed/);
 });
 
+test('a retry does not repeat a tool whose result was lost', async (t) => {
+  for (const result of ['x'.repeat(17 << 20), { toJSON: () => assert.fail('hunter2') }]) {
+    const [job, pay] = [new FakeJob(''), t.mock.fn(() => result)];
+    const approved = () => approve('Pay?').then(pay);
+    job.answer('pay', 'Approve');
+
+    await assert.rejects(resultsOf(job, approved), /was completed, but/);
+
+    assert.deepEqual(await resultsOf(job, approved), ['The tool was completed, but its result is lost: it could not be stored.']);
+    assert.equal(pay.mock.callCount(), 1);
+  }
+});
+
+test('a deployment asks its question after the open one', async () => {
+  const job = new FakeJob('');
+  const ask = (text: string) => resultsOf(job, () => approve(text));
+
+  for (const text of ['Pay?', 'Pay now?']) await assert.rejects(ask(text), /call answer/);
+  for (const _ of [1, 2]) job.answer('pay', 'Approve');
+  await ask('Pay now?');
+
+  assert.equal(job.asked.map(({ text }) => text).join(' '), 'Pay? Pay now?');
+});
+
 test('a turn that says nothing fails', async () => {
   for (const reply of [(turn: Turn) => turn.model(() => []), async () => []])
     await assert.rejects(new FakeJob('').run(agent(reply)), { name: 'PermanentError', code: 'empty-answer' });

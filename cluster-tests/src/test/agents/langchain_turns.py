@@ -6,6 +6,7 @@ import operator
 import time
 import unittest
 from collections.abc import AsyncIterator
+from dataclasses import dataclass, field
 from datetime import date
 from typing import Annotated, Any
 
@@ -27,6 +28,7 @@ from langchain.agents.middleware import (
     ToolRetryMiddleware,
     after_agent,
     after_model,
+    before_agent,
     before_model,
     wrap_model_call,
     wrap_tool_call,
@@ -46,6 +48,7 @@ from langgraph.graph import START, MessagesState, StateGraph
 from langgraph.types import Command, Send, interrupt
 from pydantic import BaseModel, field_validator
 from unibus.agents import Turn, agent, approve, current_turn, idempotency_key
+from unibus.agents._scopes import running_scope
 from unibus.agents.langchain import Durable, replies
 from unibus.testing import FakeConversation, FakeJob
 
@@ -200,6 +203,27 @@ class SupportTest(unittest.IsolatedAsyncioTestCase):
         artifact = object()
         with self.assertRaisesRegex(unibus.PermanentError, "artifact.*agent-unsupported"):
             await FakeJob("Go").run(handler(model(calling("draw")), draw))
+
+    async def test_retry_does_not_repeat_a_tool_whose_artifact_or_update_was_refused(self) -> None:
+        async def pay() -> object:
+            """Pays."""
+            await approve("Pay?")
+            return results.pop()
+
+        cycle: list[object] = []
+        cycle.append(cycle)
+        for result, form, told in (
+            (("Paid.", object()), "content_and_artifact", "Paid."),
+            (("Paid.", cycle), "content_and_artifact", "Paid."),
+            (Command(update={"messages": [ToolMessage("Paid.", tool_call_id="pay")], "bank": object()}), "content", "result is lost"),
+        ):
+            results, anna = [result], FakeConversation()
+            (job := FakeJob("Go", conversation=anna)).answer("pay", "Approve")
+            paying = handler(model(calling("pay")), tool(pay, response_format=form, return_direct=True))
+            with self.assertLogs("unibus"), self.assertRaisesRegex(unibus.PermanentError, "artifact.*agent-unsupported"):
+                await job.run(paying)
+            self.assertEqual([call.state for turn in await anna.turns() for call in turn.calls], ["done"])
+            self.assertIn(told, (await job.run(paying)).text)
 
     async def test_list_that_a_newer_langgraph_lets_a_tool_return_is_replayed(self) -> None:
         async def work(_: object) -> object:
@@ -571,6 +595,55 @@ class RefusalTest(unittest.IsolatedAsyncioTestCase):
             inner = create_agent(model(calling("pay")), [pay], middleware=middleware)
             with self.refuses(what):
                 await FakeJob("Go").run(handler(model(calling("billing")), billing))
+
+    async def test_only_a_question_that_was_never_asked_is_refused_after_such_work(self) -> None:
+        async def before() -> None:
+            """Asks as 0.7.0 did, without storing the terms."""
+            for name, text in ("", "Pay?"), (" question 2", "Ship?"):
+                try:
+                    await job.ask(f"pay 44136fa355b3 1{name}", text, choices=["Approve", "Decline"])
+                except AssertionError as unanswered:
+                    running_scope.get().run.fail(unanswered)
+
+        async def pay() -> str:
+            """Asks after a call of a model."""
+            await model("Fine.").ainvoke("Check")
+            for text in "Pay?", "Ship?", *more:
+                await approve(text)
+            return await nap()
+
+        for more in [], ["More?"]:
+            (job := FakeJob("Go")).answer("pay", "Approve")
+            with self.assertRaisesRegex(AssertionError, "the answer to"):
+                await job.run(handler(model(calling("pay")), tool("pay")(before)))
+            job.answer("pay", "Approve")
+            with self.refuses("a call of a model") if more else contextlib.nullcontext():
+                self.assertEqual((await job.run(handler(model(), tool(pay, return_direct=True)))).text, "Awake.")
+            self.assertEqual(len(job.asked), 2)
+
+    async def test_hook_may_use_its_context_but_not_change_it(self) -> None:
+        @dataclass(slots=True)
+        class Context:
+            limit: int = 0
+            flags: dict[str, bool] = field(default_factory=dict)
+            client: FakeModel = field(default_factory=lambda: model("Fine."))
+
+        async def run(context: object, use: Any) -> None:
+            @before_agent
+            def load(state: Any, runtime: Any) -> None:
+                use(runtime.context)
+
+            graph = create_agent(model("Done."), middleware=[Durable(), load])
+            await FakeJob("Go").run(agent(replies(graph, context=lambda _: context)))
+
+        await run(Context(), lambda context: context.client.invoke("Check"))
+        for context, change in (
+            (Context(), lambda context: setattr(context, "limit", 48)),
+            (Context(), lambda context: context.flags.update(blocked=True)),
+            ({"user": "anna"}, lambda context: context.update(limit=48)),
+        ):
+            with self.refuses("load.before_agent.*context="):
+                await run(context, change)
 
     async def test_edge_may_not_call_a_model(self) -> None:
         async def route(state: MessagesState) -> str:

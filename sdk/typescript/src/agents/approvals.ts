@@ -69,11 +69,16 @@ export class CallQuestions {
     }
   }
 
+  /** Returns whether no earlier run has asked a question. One of 0.7.0 has no terms, and is known only by its name. */
+  isNew(text: string, options: ApproveOptions | undefined): boolean {
+    return !this.#find({ text, allow: options?.allow }) && !this.#context.host.currentRun().hasAsked(this.#nextName());
+  }
+
   /** Gives the approval of a text. Another text is another question, so no answer counts for what its signer has not seen. */
   async ask(text: string, options: ApproveOptions | undefined, announce: () => Promise<void>): Promise<JobAnswer> {
     if (this.#decline) throw this.#decline;
     const terms = { text, allow: options?.allow, timeoutMs: options?.timeoutMs };
-    const known = this.#questions.find((each) => !each.isClaimed && wordingOf(each.terms) === wordingOf(terms));
+    const known = this.#find(terms);
     const question = known ?? this.#add(terms);
     question.isClaimed = true;
     this.#asking++;
@@ -84,6 +89,10 @@ export class CallQuestions {
     } finally {
       this.#asking--;
     }
+  }
+
+  #find(terms: Terms): Question | undefined {
+    return this.#questions.find((each) => !each.isClaimed && wordingOf(each.terms) === wordingOf(terms));
   }
 
   #add(terms: Terms): Question {

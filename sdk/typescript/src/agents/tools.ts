@@ -24,7 +24,7 @@ const POLICY: RetryPolicy = {
 type CallName = Pick<ToolCallInfo, 'key' | 'tool' | 'arguments'>;
 
 const NOT_AWAITED = 'has ended without awaiting approve(), so it has run without an approval: write `await approve(...)`';
-/** Is for a finished call that a crash has repeated, and that has then failed. After an error, the model would call the tool again. */
+/** Is for a finished call without a result. After an error, the model would call the tool again. */
 const LOST_RESULT = 'The tool was completed, but its result is lost:';
 const SKIPPED = 'has run without the approval that it had asked for: check its effect, and decide in a step whether it asks';
 const STORE_THE_MODEL = 'a replay would repeat that call, so make an inner agent with subagent(), or call it inside currentTurn().job.step';
@@ -91,6 +91,8 @@ export class ToolRun {
   #lacksApproval = false;
   /** The note that the work has returned. The step does not wait for it, since a crash in that time would repeat the work. */
   #returned: Promise<void> | undefined;
+  /** Fails the job once the step is stored, so that no retry repeats the work. */
+  #loss: PermanentError | undefined;
 
   constructor(context: TurnContext, call: CallName) {
     this.#context = context;
@@ -109,6 +111,7 @@ export class ToolRun {
       const tryOnce = () => around(() => this.#try(work));
       const result = await patientStep(this.#context, this.#call.key, tryOnce, POLICY).finally(() => this.#returned);
       if (journal.stateOf(this.#call.key) !== 'failed') await this.#note('done'); // a crash may have lost the first note
+      if (this.#loss) throw journal.fail(this.#loss);
       journal.addResult(result);
       return result;
     } catch (error) {
@@ -126,7 +129,7 @@ export class ToolRun {
   }
 
   async approve(text: string, options: ApproveOptions | undefined): Promise<JobAnswer> {
-    if (this.hasRepeatableModel) {
+    if (this.hasRepeatableModel && this.#questions.isNew(text, options)) {
       const what = `an approval in the tool '${this.#call.tool}' after a model's call outside a step`;
       throw this.#context.journal.fail(unsupported(what, STORE_THE_MODEL));
     }
@@ -149,8 +152,8 @@ export class ToolRun {
     await this.#announce('begun');
     await this.#questions.recall();
     const result = await this.#work(work);
-    if (this.#approvals.some(({ isAwaited }) => !isAwaited)) await this.#failAfterEffect('approval-not-awaited', NOT_AWAITED);
-    if (this.#questions.hasSkipped && !this.#context.journal.hasEnded) await this.#failAfterEffect('approval-not-awaited', SKIPPED);
+    if (this.#approvals.some(({ isAwaited }) => !isAwaited)) await this.#failUnapproved(NOT_AWAITED);
+    if (this.#questions.hasSkipped && !this.#context.journal.hasEnded) await this.#failUnapproved(SKIPPED);
     // A tool that catches all errors also returns when it was declined, and when its job begins to wait.
     if (this.#lacksApproval || this.#context.job.signal.reason instanceof JobSleep) this.#context.journal.check();
     else this.#returned = handled(this.#note('done'));
@@ -158,22 +161,26 @@ export class ToolRun {
     try {
       text = JSON.stringify(result, withoutLoss) ?? 'null';
     } catch (error) {
-      return await this.loseResult(error);
+      return this.loseResult(error);
     }
     if (Buffer.byteLength(text) > LOADED_BYTES) {
-      await this.#failAfterEffect('too-large', `was completed, but its result has more than ${LOADED_BYTES} bytes: return less`);
+      return this.#lose('too-large', `its result has more than ${LOADED_BYTES} bytes: return less`);
     }
     return JSON.parse(text);
   }
 
-  /** Fails the job, since the result of the finished work cannot be converted. */
-  loseResult(cause: unknown): Promise<never> {
-    const problem = `was completed, but converting its result has failed with ${classOf(cause)}: return what JSON can hold`;
-    return this.#failAfterEffect('invalid-value', problem, { cause });
+  /** Gives the text to store in place of a result that cannot be converted. The job then fails, and a retry goes on with that text. */
+  loseResult(cause: unknown): string {
+    return this.#lose('invalid-value', `converting its result has failed with ${classOf(cause)}: return what JSON can hold`, { cause });
   }
 
-  async #failAfterEffect(code: string, problem: string, options?: ErrorOptions): Promise<never> {
-    const error = this.#context.journal.fail(new PermanentError(code, `The tool '${this.#call.tool}' ${problem}`, options));
+  #lose(code: string, problem: string, options?: ErrorOptions): string {
+    this.#loss = new PermanentError(code, `The tool '${this.#call.tool}' was completed, but ${problem}`, options);
+    return `${LOST_RESULT} it could not be stored.`;
+  }
+
+  async #failUnapproved(problem: string): Promise<never> {
+    const error = this.#context.journal.fail(new PermanentError('approval-not-awaited', `The tool '${this.#call.tool}' ${problem}`));
     await this.#note('done');
     throw error;
   }

@@ -100,6 +100,10 @@ export class RunPast {
     return this.placeOfStep(stored) !== undefined;
   }
 
+  hasQuestion(stored: string): boolean {
+    return this.#notes.begins.has(`1 ${stored}`) || [...this.#steps.keys()].some((step) => step.startsWith(`${stored} ↻`));
+  }
+
   /** Returns the id of an operation that is about to begin. */
   nextId(stored: string): string {
     let id = `1 ${stored}`;

@@ -208,6 +208,11 @@ export class StepRun {
     if (step) this.#past.loosenInside(step.id);
   }
 
+  /** Returns whether an earlier run has asked the question of a name. */
+  hasAsked(name: string): boolean {
+    return this.#past.hasQuestion(`ask ${name}`);
+  }
+
   /** Returns the first name whose next use an earlier run has begun, and that is not open. */
   firstNoted(names: readonly string[]): string | undefined {
     const isNoted = (name: string) => this.#past.beginning(this.#past.nextId(storedName(name, this.counts.next(name))));

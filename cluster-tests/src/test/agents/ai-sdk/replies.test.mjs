@@ -265,10 +265,39 @@ test('a tool that has gone on after a failed subagent does not run it again', as
   assert.deepEqual([lastResults(model), booked, job.asked.length], [['south'], ['south'], 1]);
 });
 
-test('an error of toModelOutput fails the job without its text', async () => {
-  const tools = pays(() => 'Paid', { toModelOutput: () => assert.fail('hunter2') });
+test('an error of toModelOutput fails the job without its text, and a retry does not repeat the tool', async (t) => {
+  const [job, pay] = [new FakeJob(''), t.mock.fn(() => 'Paid')];
+  const model = scriptedModel(calls('pay', {}), says('Done.'));
+  const tools = pays(pay, { toModelOutput: () => assert.fail('hunter2') });
 
-  await assert.rejects(run({ model: scriptedModel(calls('pay', {})), tools }), { code: 'invalid-value', message: /^(?!.*hunter2)/ });
+  await assert.rejects(run({ model, tools }, job), { code: 'invalid-value', message: /^(?!.*hunter2)/ });
+
+  assert.deepEqual([await run({ model, tools }, job), pay.mock.callCount()], ['Done.', 1]);
+  assert.match(lastResults(model)[0], /was completed, but its result is lost/);
+});
+
+test('after a call of a model that no step stores, only a question that was never asked is refused', async () => {
+  const texts = ['Pay?', 'Ship?'];
+  const before = async () => {
+    // So 0.7.0 has asked, without storing the terms.
+    const key = 'pay 44136fa355b3 1';
+    await currentTurn().job.ask(key, texts[0], { choices: ['Approve', 'Decline'] });
+    await currentTurn().job.ask(`${key} question 2`, texts[1], { choices: ['Approve', 'Decline'] });
+  };
+  const after = async (asked) => {
+    await streamText({ model: scriptedModel(says('Fine.')), prompt: 'Check' }).text;
+    for (const text of asked) await approve(text);
+    await currentTurn().job.sleep('nap', 60_000);
+  };
+  const upgrade = async (asked) => {
+    const [job, model] = [new FakeJob(''), scriptedModel(calls('pay', {}), says('Done.'))];
+    for (const _ of texts) job.answer('pay', 'Approve');
+    const tools = pays(() => (job.asked.length < 2 ? before() : after(asked)));
+    return [await run({ model, tools }, job), job.asked.length];
+  };
+
+  assert.deepEqual(await upgrade(texts), ['Done.', 2]);
+  await assert.rejects(upgrade([...texts, 'More?']), { code: 'agent-unsupported' });
 });
 
 test('a subagent ends with the time of its tool, and the error of a tool stays among its results', async () => {

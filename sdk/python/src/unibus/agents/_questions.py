@@ -71,19 +71,26 @@ class CallQuestions:
                     return decline
         return None
 
+    def is_new(self, text: str, allow: tuple[str, ...]) -> bool:
+        """Returns whether no earlier run has asked a question. One of 0.7.0 has no terms, and is known only by its name."""
+        return self._find(text, allow) is None and not self._run.has_asked(self._next_name)
+
     async def ask(self, text: str, allow: tuple[str, ...], timeout: float | None, *, is_alone: bool) -> JobAnswer | None:
         """Finds an earlier question by its terms, so that an answer counts for no other."""
-        left = [each for each in self._all if not each.is_taken]
-        if question := next((each for each in left if (each.terms.text, set(each.terms.allow)) == (text, set(allow))), None):
+        if question := self._find(text, allow):
             question.is_taken = True
             return question.awaited or await self._wait(question)
-        if len(left) >= _MOST_CHANGES:
+        if sum(not each.is_taken for each in self._all) >= _MOST_CHANGES:
             raise PermanentError("question-changed", f"the question {self._key!r} has changed three times: make its text in a step")
         terms = json.dumps({"text": text, "allow": allow, "timeout_ms": _wire.millis(timeout), "alone": is_alone})
         self._all.append(question := _Question(self._terms(text, allow, timeout), is_alone, is_taken=True))
         async with self._storing:
             await self._run.store_text(f"{question.terms.name} terms", terms)
         return await self._wait(question)
+
+    def _find(self, text: str, allow: tuple[str, ...]) -> _Question | None:
+        left = (each for each in self._all if not each.is_taken)
+        return next((each for each in left if (each.terms.text, set(each.terms.allow)) == (text, set(allow))), None)
 
     @property
     def _next_name(self) -> str:

@@ -20,6 +20,7 @@ from .._cut_pairs import well_formed
 from .._errors import CallError, PermanentError, RetryAfterError
 from .._failures import chosen_error, describe, exc_info_of, is_failure
 from .._job_labels import label_of
+from .._step_values import encode_step
 from ._notes import TurnNotes
 from ._retries import PatientStep
 from ._run import TurnRun
@@ -29,6 +30,7 @@ _log = logging.getLogger("unibus")
 
 ERROR_PREFIX = "Error: "
 _LOST_PREFIX = "The tool was completed, but its result is lost: "
+_LOST = _LOST_PREFIX + "it could not be stored."
 _BYTES = (bytes, bytearray, memoryview)
 _SENT_LENGTH = 1000  # of the arguments, which the gateway cuts further
 
@@ -38,6 +40,14 @@ class Failure:
     """The value of a tool whose framework has worded its error. It is stored as any other, but the call counts as failed."""
 
     value: object
+
+
+@dataclass(frozen=True)
+class LostResult:
+    """The value of a completed tool that no step can store. The error fails the job, and a retry goes on with the rest."""
+
+    error: PermanentError
+    rest: object = _LOST
 
 
 def call_name(tool: str, arguments: str) -> str:
@@ -90,6 +100,7 @@ class ToolCall:
         self._arguments = well_formed(arguments[:_SENT_LENGTH])
         self._work = work
         self._step = PatientStep(run, key)
+        self._loss: PermanentError | None = None
 
     async def result(self) -> Any:
         try:
@@ -105,6 +116,9 @@ class ToolCall:
             self._note("done")
         self._notes.add_result(value)
         await self._notes.flush()
+        if self._loss:  # only now that the step is stored, so that no retry repeats the tool
+            _log.warning("the tool %r of %s was completed, but its result is lost: %s", self._tool, label_of(self._run.job), self._loss)
+            self._run.fail(self._loss)
         return value
 
     async def _try(self) -> object:
@@ -129,7 +143,17 @@ class ToolCall:
         if isinstance(value, Failure):
             await self._store("failed")
             return value.value
-        return _without_bytes(value)
+        return self._storable(value)
+
+    def _storable(self, value: object) -> object:
+        if isinstance(value, LostResult):
+            self._loss, value = value.error, value.rest
+        try:
+            encode_step(self._key, value := _without_bytes(value))
+        except CallError as error:
+            self._loss = error if isinstance(error, PermanentError) else PermanentError(error.code, error.message)
+            return _LOST
+        return value
 
     async def _on_error(self, error: BaseException) -> None:
         """Raises what the step should keep in place of the error, whose text may hold secrets."""

@@ -128,13 +128,13 @@ class ToolTry:
         raise decline
 
     async def _ask(self, text: str, allow: Iterable[str] | None, timeout: float | None) -> JobAnswer | None:
-        if (work := self._run.unstored_work()) and not (self._lacks_terms and len(self._questions) == 0):
-            self._run.refuse(f"an approval in the tool {self._tool!r} after {work}, which a replay would repeat", _STORE_THE_WORK)
-        await self._store("asking")
         try:
             members = tuple(_wire.strings(allow) or ())
             if not all(isinstance(each, str) for each in (text, *members)):
                 raise TypeError("approve() needs a string as its text, and a list of strings as allow")
+            if (work := self._run.unstored_work()) and self._questions.is_new(text, members):
+                self._run.refuse(f"an approval in the tool {self._tool!r} after {work}, which a replay would repeat", _STORE_THE_WORK)
+            await self._store("asking")
             await let_tasks_react()  # its rivals begin
             is_alone = len(self.open_approvals) <= 1 and not self._run.has_open_operations()
             return await self._questions.ask(text, members, timeout, is_alone=is_alone)

@@ -129,7 +129,7 @@ export class DurableCalls {
     try {
       return tool.toModelOutput ? await tool.toModelOutput({ toolCallId: call.toolCallId, input, output }) : output;
     } catch (error) {
-      return await running?.loseResult(error);
+      return running?.loseResult(error);
     }
   }
 }

@@ -19,9 +19,12 @@ from langgraph.pregel import Pregel
 from ..._errors import PermanentError
 from .._scopes import CallScope, running_scope
 from .._tool_calls import safe_name, short_digest
+from ._contexts import ContextWatch
 from ._graphs import USE_APPROVE, is_durable, is_stock_hook
 from ._listener import STEP_MARK, said_by_id
 from ._values import Values
+
+_GIVE_THE_CONTEXT = "a replay skips it, so make the whole context in the function that replies() takes as context="
 
 running_graph: contextvars.ContextVar[tuple[str, Counter[str]]] = contextvars.ContextVar("running_graph")
 """The name of the node that runs this graph, if any, and how often each of its own nodes has begun."""
@@ -76,13 +79,15 @@ class _Node(Runnable[Any, Any]):
 
     async def _work(self, scope: CallScope, state: _State, input: Any, config: RunnableConfig | None) -> object:
         said = said_by_id.get()
-        earlier, before = set(said), state.frozen_containers()
+        earlier, before, context = set(said), state.frozen_containers(), ContextWatch(config)
         try:
             key, outcome = "update", await self._bound.ainvoke(input, config)
         except ParentCommand as handoff:
             key, outcome = "handoff", handoff.args[0]
         except GraphBubbleUp:
             scope.run.refuse("interrupt()", USE_APPROVE)
+        if context.has_changed():
+            scope.run.refuse(f"the hook or node {self.name!r}, which changes runtime.context", _GIVE_THE_CONTEXT)
         edits = {name: value for name, value in state.frozen_containers().items() if value != before.get(name)}
         try:
             frozen = state.values.freeze(outcome)

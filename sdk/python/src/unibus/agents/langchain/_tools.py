@@ -18,9 +18,10 @@ from langgraph.types import Command
 from ..._errors import CallError, PermanentError
 from ..._failures import chosen_error, describe, exc_info_of, is_failure
 from ..._job_labels import label_of
+from .._run import unsupported
 from .._scopes import CallScope
 from .._threads import on_own_thread
-from .._tool_calls import ERROR_PREFIX, Failure
+from .._tool_calls import ERROR_PREFIX, Failure, LostResult
 from .._tool_tries import running_try
 from ._graphs import USE_APPROVE
 from ._listener import ToolWatch, tool_watch
@@ -48,7 +49,7 @@ async def call_tool(scope: CallScope, request: ToolCallRequest, handler: Callabl
             return _ending_of(scope, call["name"], error)
         if watch.call.decline and (watch.has_ended_declined or getattr(result, "status", "") == "error"):
             raise watch.call.decline  # whatever a middleware has made of it, the model must not try again
-        return _storable(scope, values, result)
+        return _storable(values, result)
 
     outcome = await scope.tool(call["name"], json.dumps(call["args"], ensure_ascii=False), work)
     if isinstance(outcome, str):
@@ -88,7 +89,7 @@ def _with_own_thread(request: ToolCallRequest) -> ToolCallRequest:
     return request.override(tool=tool.model_copy(update={"coroutine": run}))
 
 
-def _storable(scope: CallScope, values: Values, result: object) -> object:
+def _storable(values: Values, result: object) -> object:
     if isinstance(result, ToolMessage) and result.status == "error":
         return Failure({"content": result.content, "status": "error"})
     if isinstance(result, ToolMessage) and _NOT_RUN.fullmatch(result.text):
@@ -97,8 +98,10 @@ def _storable(scope: CallScope, values: Values, result: object) -> object:
         if isinstance(result, ToolMessage):
             return {"content": result.content, "artifact": values.freeze(result.artifact)}
         return {"update": values.freeze(result)}
-    except PermanentError as error:
-        scope.run.fail(error)
+    except Exception as error:  # as a failure of the tool, it would make the model call that again
+        what = f"an artifact or an update whose conversion raises {type(error).__name__}"
+        refusal = error if isinstance(error, PermanentError) else unsupported(what, "return plain values without cycles")
+        return LostResult(refusal, {"content": result.content}) if isinstance(result, ToolMessage) else LostResult(refusal)
 
 
 def _command(request: ToolCallRequest, stored: dict[str, Any]) -> Command:
