@@ -25,10 +25,10 @@ from tests.test_guides import Guide
 REPLICA = """
 import os, sys, unibus.sync
 
-room, secret, temporary = sys.argv[1:]
-for name in "UNIBUS_PROFILE", "XDG_CONFIG_HOME", "XDG_STATE_HOME":
+room, secret, state = sys.argv[1:]
+for name in "UNIBUS_PROFILE", "XDG_CONFIG_HOME":
     del os.environ[name]
-os.environ.update(UNIBUS_PROFILE_SECRET=secret, HOME="/dev/null", TMPDIR=temporary)
+os.environ.update(UNIBUS_PROFILE_SECRET=secret, HOME="/dev/null", XDG_STATE_HOME=state)
 
 def hold(job):
     print(job.text, flush=True)

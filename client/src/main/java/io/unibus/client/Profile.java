@@ -214,9 +214,9 @@ public final class Profile {
     /**
      * Returns the path for {@link StateDirectory#open}: the file's with {@code .state} appended. Where that cannot be
      * written, as beside a mounted secret, it is {@code $XDG_STATE_HOME/unibus/ENDPOINT}, by default below {@code
-     * ~/.local/state}; the directories above it are created. Without a writable home, it is a temporary directory.
+     * ~/.local/state}; the directories above it are created.
      *
-     * @throws StateDirectoryException when they cannot be created either
+     * @throws StateDirectoryException when they cannot be created
      */
     public Path stateDirectory() {
         ProfilePlaces places = ProfilePlaces.ofProcess();
@@ -225,7 +225,7 @@ public final class Profile {
                 ? places.state(key)
                 : places.state(StateDirectory.pathBeside(file), key);
         try {
-            return places.prepare(directory);
+            return ProfilePlaces.prepare(directory);
         } catch (IOException e) {
             throw new StateDirectoryException(
                     "the state of the profile " + source() + " can be kept neither beside it nor in "

@@ -126,6 +126,16 @@ final class LearnedNodesTest {
     }
 
     @Test
+    void damagedListOfRestoresStopsTheStart() {
+        folder.change("generations", before -> Optional.of("{\"seen\":[".getBytes(UTF_8)));
+
+        assertThatExceptionOfType(StateDirectoryException.class)
+                .isThrownBy(() -> start(1))
+                .withMessageContaining("delete that file");
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
     void damagedListIsReplaced() {
         folder.change("learned", before -> Optional.of("{\"given\":[".getBytes(UTF_8)));
 

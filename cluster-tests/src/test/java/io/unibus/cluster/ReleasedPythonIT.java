@@ -37,6 +37,8 @@ final class ReleasedPythonIT {
         Path library = ReleasedTree.copyLibrary(scenario, "python");
         leaveOut(library, WITH_JOBS_IN_A_HISTORY);
         leaveOut(library, WITH_A_PLAIN_QUEUE);
+        ReleasedTree.replaceOnce( // a client without a home needs a place for its state
+                library.resolve("tests/test_deployment.py"), "TMPDIR=temporary", "XDG_STATE_HOME=temporary");
         for (String call : WITH_AN_UNNAMED_QUESTION) {
             String[] words = call.split(" ", 2);
             ReleasedTree.replaceOnce(

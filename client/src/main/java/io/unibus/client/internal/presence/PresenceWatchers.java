@@ -1,20 +1,23 @@
 package io.unibus.client.internal.presence;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.PresenceEvent;
 import io.unibus.client.internal.runtime.ClientFailures;
-import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.TaskQueue;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Passes changes of presence to the program's handlers, one after another and without a lock. Thread-safe. */
 public final class PresenceWatchers {
-    /** The number of events that may wait for a slow handler. */
-    private static final int MAX_WAITING = 65_536;
+    /** The number of events that may wait for a slow handler. Of further ones, it gets one for each instance. */
+    static final int MAX_WAITING = 65_536;
 
     private final TaskQueue tasks;
     private final Consumer<Throwable> onHandlerFailed;
@@ -25,8 +28,30 @@ public final class PresenceWatchers {
     private static final class Watcher {
         final Consumer<PresenceEvent> handler;
 
+        /** The net change of each instance since too many events were waiting. */
+        @GuardedBy("this")
+        private @Nullable Map<String, PresenceEvent> merged;
+
         Watcher(Consumer<PresenceEvent> handler) {
             this.handler = handler;
+        }
+
+        /** Merges an event with those that wait, and returns false if none are being merged. */
+        synchronized boolean merge(PresenceEvent event) {
+            if (merged != null) {
+                merged.merge(event.instance().id(), event, PresenceWatchers::netChange);
+            }
+            return merged != null;
+        }
+
+        synchronized void beginMerging(PresenceEvent first) {
+            merged = new LinkedHashMap<>(Map.of(first.instance().id(), first));
+        }
+
+        synchronized List<PresenceEvent> endMerging() {
+            List<PresenceEvent> events = merged == null ? List.of() : List.copyOf(merged.values());
+            merged = null;
+            return events;
         }
     }
 
@@ -48,19 +73,34 @@ public final class PresenceWatchers {
     }
 
     private void tell(Watcher watcher, PresenceEvent event) {
+        if (watcher.merge(event)) {
+            return;
+        }
         if (waiting.get() >= MAX_WAITING) {
-            ClientLog.warn(
-                    "a handler of presence is too slow, and misses that {0} {1}",
-                    event.instance().id(), event.kind());
+            watcher.beginMerging(event);
+            tasks.add(() -> watcher.endMerging().forEach(net -> deliver(watcher, net)));
             return;
         }
         waiting.incrementAndGet();
         tasks.add(() -> {
             waiting.decrementAndGet();
-            if (watchers.contains(watcher)) {
-                ClientFailures.thrownBy(() -> watcher.handler.accept(event)).ifPresent(onHandlerFailed);
-            }
+            deliver(watcher, event);
         });
+    }
+
+    /** Returns what two events of one instance amount to, or null if it came and went. */
+    private static @Nullable PresenceEvent netChange(PresenceEvent earlier, PresenceEvent later) {
+        boolean isNew = earlier.kind() == PresenceEvent.Kind.CAME;
+        if (later.kind() == PresenceEvent.Kind.WENT) {
+            return isNew ? null : later;
+        }
+        return new PresenceEvent(isNew ? PresenceEvent.Kind.CAME : PresenceEvent.Kind.CHANGED, later.instance());
+    }
+
+    private void deliver(Watcher watcher, PresenceEvent event) {
+        if (watchers.contains(watcher)) {
+            ClientFailures.thrownBy(() -> watcher.handler.accept(event)).ifPresent(onHandlerFailed);
+        }
     }
 
     /** Calls no handler any more. */

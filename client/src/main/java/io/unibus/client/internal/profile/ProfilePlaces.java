@@ -1,12 +1,8 @@
 package io.unibus.client.internal.profile;
 
-import io.unibus.client.HostUser;
-import io.unibus.client.SecretFile;
 import io.unibus.client.internal.host.EmptyVariable;
-import io.unibus.client.internal.host.FileAccess;
 import io.unibus.client.internal.host.HostSystem;
 import io.unibus.client.internal.host.TypedPath;
-import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.protocol.internal.text.SavedText;
 import io.unibus.protocol.internal.text.UnclearTextException;
@@ -15,7 +11,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermission;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -89,41 +84,11 @@ public record ProfilePlaces(Map<String, String> environment) {
         return base("XDG_STATE_HOME", ".local/state").resolve("unibus").resolve(key);
     }
 
-    /**
-     * Creates the directories above a state directory, and returns it. If a user has no writable home, and has chosen no other place,
-     * it returns a temporary one instead.
-     */
-    public Path prepare(Path state) throws IOException {
-        try {
-            DurableFiles.createParents(state);
-            if (!Files.isWritable(Files.exists(state) ? state : state.resolveSibling("."))) {
-                throw new AccessDeniedException(state.toString());
-            }
-            return state;
-        } catch (IOException e) {
-            // What was verified earlier must not be given up in silence.
-            if (variable("XDG_STATE_HOME").isPresent() || Files.exists(state) || !FileAccess.hasModes(state)) {
-                throw e;
-            }
-            return temporary(String.valueOf(state.getFileName()));
-        }
-    }
-
-    private Path temporary(String key) throws IOException {
-        Path own = Path.of(
-                variable("TMPDIR").orElseGet(() -> System.getProperty("java.io.tmpdir")),
-                "unibus-state-" + HostUser.id());
-        Path state = own.resolve(key);
+    /** Creates the directories above a state directory, and returns it. Fails if it cannot be written. */
+    public static Path prepare(Path state) throws IOException {
         DurableFiles.createParents(state);
-        if (Files.isSymbolicLink(own)
-                || SecretFile.ownerOf(own) != HostUser.id()
-                || Files.getPosixFilePermissions(own).contains(PosixFilePermission.OTHERS_WRITE)) {
-            throw new IOException(own + " does not belong to this user alone");
-        }
-        if (!Files.exists(state)) {
-            ClientLog.warn(
-                    "there is no writable home, so the state is kept in {0}: set XDG_STATE_HOME to a volume to keep it longer",
-                    own);
+        if (!Files.isWritable(Files.exists(state) ? state : state.resolveSibling("."))) {
+            throw new AccessDeniedException(state.toString());
         }
         return state;
     }

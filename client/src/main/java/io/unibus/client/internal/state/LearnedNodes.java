@@ -59,19 +59,22 @@ public final class LearnedNodes implements NodeMemory {
                 return use(nodes -> nodes.generations.place());
             }
 
+            /** Goes without a state that does not open. A failure within one that does is passed on. */
             private <T> Optional<T> use(Function<LearnedNodes, T> work) {
+                Optional<ClientState> opened;
                 try {
-                    return opener.get().map(state -> {
-                        try {
-                            return work.apply(new LearnedNodes(state.nodes(), given));
-                        } finally {
-                            state.release().run();
-                        }
-                    });
+                    opened = opener.get();
                 } catch (StateDirectoryException e) {
                     ClientLog.debug("cannot use the learned nodes: {0}", e.getMessage());
                     return Optional.empty();
                 }
+                return opened.map(state -> {
+                    try {
+                        return work.apply(new LearnedNodes(state.nodes(), given));
+                    } finally {
+                        state.release().run();
+                    }
+                });
             }
         };
     }

@@ -49,16 +49,12 @@ final class SeenGenerations {
         this.given = given;
     }
 
+    /** @throws StateDirectoryException when they cannot be read, since the client might then write to superseded hosts */
     List<SeenGeneration> read() {
-        try {
-            return entriesIn(folder.read(DOCUMENT)).stream()
-                    .filter(entry -> !Collections.disjoint(entry.given(), given))
-                    .map(Entry::seen)
-                    .toList();
-        } catch (StateDirectoryException e) {
-            ClientLog.warn("the restores that this peer has seen are not known now: {0}", e.getMessage());
-            return List.of();
-        }
+        return entriesIn(folder.read(DOCUMENT)).stream()
+                .filter(entry -> !Collections.disjoint(entry.given(), given))
+                .map(Entry::seen)
+                .toList();
     }
 
     private List<Entry> entriesIn(Optional<byte[]> document) {
@@ -67,8 +63,10 @@ final class SeenGenerations {
                     .map(Entry::fromJson)
                     .toList();
         } catch (IllegalArgumentException e) {
-            ClientLog.warn("{0} is damaged, and is replaced when a restored node answers", place());
-            return List.of();
+            throw new StateDirectoryException(
+                    place() + " is damaged, so this peer cannot tell restored nodes from old hosts: take the hosts from"
+                            + " before a restore out of its profile, and delete that file",
+                    e);
         }
     }
 

@@ -3,11 +3,9 @@ package io.unibus.client.internal.profile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.unibus.client.HostUser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,16 +41,12 @@ final class ProfilePlacesTest {
     }
 
     @Test
-    void stateWithoutAHomeIsTemporaryUnlessAPlaceIsChosenOrOthersCanWriteThere(@TempDir Path directory)
-            throws IOException {
+    void stateWithoutAHomeNeedsAChosenPlace(@TempDir Path directory) throws IOException {
         ProfilePlaces places = new ProfilePlaces(Map.of("HOME", "/dev/null", "TMPDIR", directory.toString()));
-        ProfilePlaces chosen = new ProfilePlaces(Map.of("XDG_STATE_HOME", "/dev/null", "TMPDIR", directory.toString()));
-        Path own = directory.resolve("unibus-state-" + HostUser.id());
+        ProfilePlaces chosen = new ProfilePlaces(Map.of("HOME", "/dev/null", "XDG_STATE_HOME", directory.toString()));
 
-        assertThat(places.prepare(places.state("key"))).isEqualTo(own.resolve("key"));
-        assertThatIOException().isThrownBy(() -> chosen.prepare(chosen.state("key")));
-        Files.setPosixFilePermissions(own, PosixFilePermissions.fromString("rwxrwxrwx"));
-        assertThatIOException().isThrownBy(() -> places.prepare(places.state("key")));
+        assertThatIOException().isThrownBy(() -> ProfilePlaces.prepare(places.state("key")));
+        assertThat(ProfilePlaces.prepare(chosen.state("key"))).isEqualTo(directory.resolve("unibus/key"));
     }
 
     @Test
