@@ -79,7 +79,7 @@ final class JobScheduleCommand extends JobRoomCommand {
             store(identity, bare);
         } else {
             JobOptions.withBody(bare, words, err(), request -> {
-                empty.warnOfInput(words, request.content().size());
+                empty.checkInput(words, request.content().size());
                 store(identity, request);
             });
         }

@@ -1,5 +1,6 @@
 package io.unibus.cli.options;
 
+import io.unibus.cli.terminal.InheritedInput;
 import io.unibus.cli.terminal.TerminalProbe;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
@@ -16,17 +17,30 @@ public final class EmptyOption {
     @Option(names = "--empty", description = "Give it no content, and do not read standard input.")
     private boolean isSet;
 
-    /** Returns whether there is no content, given the words of TEXT. */
+    /** Returns whether there is no content, given the words of TEXT. Refuses to read lines that wait for a loop. */
     public boolean appliesTo(List<String> words) {
         if (isSet && !words.isEmpty()) {
             throw new ParameterException(command.commandLine(), "--empty means no content: leave out TEXT");
         }
+        if (!isSet && words.isEmpty() && InheritedInput.hasBytes()) {
+            refusePipeOfShell();
+        }
         return isSet || (words.isEmpty() && TerminalProbe.isTerminal(TerminalProbe.INPUT));
     }
 
-    /** Warns if a content of this size has come from standard input. */
-    public void warnOfInput(List<String> words, long bytes) {
+    private void refusePipeOfShell() {
+        if (InheritedInput.isPipeOfShell()) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "standard input is that of the shell, as in a loop, so nothing was done: give --empty, or write"
+                            + " `cat |` before the command if that input is its content");
+        }
+    }
+
+    /** Reports a content of this size that has come from standard input, or refuses it if it has come late and is the shell's. */
+    public void checkInput(List<String> words, long bytes) {
         if (words.isEmpty() && bytes > 0) {
+            refusePipeOfShell();
             TextOrInput.warn(
                     command.commandLine(),
                     "took " + bytes + " bytes of standard input as the content: give --empty if you meant none");

@@ -12,7 +12,7 @@ import picocli.CommandLine.ParseResult;
 public final class TextOrInput {
     private TextOrInput() {}
 
-    /** Warns of a doubtful source, and refuses TEXT beside input that is meant for this command. */
+    /** Refuses a command that would ignore its own input, or take that of a loop. */
     public static void check(ParseResult parsed) {
         if (parsed.isUsageHelpRequested()) {
             return;
@@ -30,43 +30,38 @@ public final class TextOrInput {
 
     private static void check(ParseResult parsed, List<String> words) {
         CommandLine command = parsed.commandSpec().commandLine();
-        if (!words.isEmpty()) {
-            ProcessArguments.doubt().ifPresent(doubt -> warn(command, doubt));
-        }
         if (words.isEmpty()) {
-            if (isSilentReader(parsed) && InheritedInput.hasBytes() && InheritedInput.isPartlyRead()) {
-                warn(command, "without TEXT, this takes the rest of standard input: in a loop, add </dev/null");
+            if (!namesSource(parsed) && InheritedInput.hasBytes() && InheritedInput.isPartlyRead()) {
+                throw new ParameterException(
+                        command,
+                        "without TEXT, this would take the rest of standard input, as of a loop: add </dev/null, or"
+                                + " write `cat |` before the command if the rest is its content");
             }
-        } else if (words.equals(List.of("-")) && !parsed.originalArgs().contains("--")) {
-            checkDash(command);
-        } else if (hasOwnInput()) {
+            return;
+        }
+        if (words.equals(List.of("-")) && !parsed.originalArgs().contains("--")) {
             throw new ParameterException(
-                    command, "both TEXT and standard input have content: leave out TEXT, or add </dev/null");
+                    command, "TEXT is a dash: leave it out to read standard input, or write `-- -` for a dash");
         }
-    }
-
-    private static void checkDash(CommandLine command) {
-        String advice = "TEXT is a dash: leave it out to read standard input, or write `-- -` for a dash";
         if (hasOwnInput()) {
-            throw new ParameterException(command, advice);
+            throw new ParameterException(
+                    command, "both TEXT and standard input are given: leave out TEXT, or add </dev/null");
         }
-        if (InheritedInput.isOwnPipe()
-                || (InheritedInput.hasBytes() && !InheritedInput.isPartlyRead() && !isInHandler())) {
-            warn(command, advice);
-        }
+        ProcessArguments.doubt().ifPresent(doubt -> warn(command, doubt));
     }
 
-    /** Returns whether bytes are ready that belong neither to a loop nor to a handler. */
+    /** Returns whether there is input, or a program that may still write some, that belongs neither to a loop nor to a handler. */
     private static boolean hasOwnInput() {
-        return InheritedInput.hasBytes()
-                && !isInHandler()
-                && (InheritedInput.length() > 0 ? !InheritedInput.isPartlyRead() : InheritedInput.isOwnPipe());
+        if (InheritedInput.length() > 0) {
+            return !isInHandler() && !InheritedInput.isPartlyRead();
+        }
+        // In this order, a program that writes and exits meanwhile is not missed.
+        return InheritedInput.isOwnPipe() && (InheritedInput.isOutputOfAProgram() || InheritedInput.hasBytes());
     }
 
-    /** Returns false if an option names the source, or if the command itself reports what it has read. */
-    private static boolean isSilentReader(ParseResult parsed) {
-        return Stream.of("--file", "--lines").noneMatch(parsed::hasMatchedOption)
-                && parsed.commandSpec().findOption("--empty") == null;
+    /** Returns whether an option says where the content comes from. */
+    private static boolean namesSource(ParseResult parsed) {
+        return Stream.of("--file", "--lines", "--empty").anyMatch(parsed::hasMatchedOption);
     }
 
     /** Returns whether this is part of a script under {@code unibus serve}, all of whose commands inherit its request. */

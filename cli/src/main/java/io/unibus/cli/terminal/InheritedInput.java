@@ -7,10 +7,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The standard input that this process has got, whether or not it was meant for it. */
 public final class InheritedInput {
     private static final Path PATH = Path.of("/dev/fd/0");
+    private static final Pattern SHELL = Pattern.compile(".*/((a|ba|da|k|z)?sh|busybox)");
     private static final FileInputStream UNBUFFERED = new FileInputStream(FileDescriptor.in);
 
     private InheritedInput() {}
@@ -47,16 +50,47 @@ public final class InheritedInput {
 
     /** Returns whether it is a pipe that the parent does not read too, as the shell of a loop does. Only Linux tells that. */
     public static boolean isOwnPipe() {
-        if (!OperatingSystem.isUnix()) {
-            return false;
-        }
-        long parent = ProcessHandle.current().parent().map(ProcessHandle::pid).orElse(0L);
+        return pipe().flatMap(
+                        own -> parent().flatMap(parent -> fileOf(parent, 0)).map(file -> !file.equals(own)))
+                .orElse(false);
+    }
+
+    /** Returns whether it is a pipe that the shell which has started this process reads too. Only Linux tells that. */
+    public static boolean isPipeOfShell() {
+        return pipe().isPresent()
+                && parent().filter(parent -> fileOf(parent, 0).equals(pipe()))
+                        .flatMap(parent -> parent.info().command())
+                        .filter(SHELL.asMatchPredicate())
+                        .isPresent();
+    }
+
+    /**
+     * Returns whether it is a pipe that a running program has as its standard output, as in a pipeline. The idle pipe that sshd, a CI
+     * runner or a library for child processes keeps open is not. Only Linux tells that.
+     */
+    public static boolean isOutputOfAProgram() {
+        Optional<Path> own = pipe();
+        return own.isPresent()
+                && ProcessHandle.allProcesses()
+                        .anyMatch(process -> fileOf(process, 1).equals(own));
+    }
+
+    private static Optional<Path> pipe() {
+        return fileOf(ProcessHandle.current(), 0).filter(file -> file.toString().startsWith("pipe:"));
+    }
+
+    private static Optional<ProcessHandle> parent() {
+        return ProcessHandle.current().parent();
+    }
+
+    /** Returns what a descriptor of a process refers to; empty if the system does not show that to this user. */
+    private static Optional<Path> fileOf(ProcessHandle process, int descriptor) {
         try {
-            Path own = Files.readSymbolicLink(PATH);
-            return own.toString().startsWith("pipe:")
-                    && !own.equals(Files.readSymbolicLink(Path.of("/proc/" + parent + "/fd/0")));
+            return OperatingSystem.isUnix()
+                    ? Optional.of(Files.readSymbolicLink(Path.of("/proc/" + process.pid() + "/fd/" + descriptor)))
+                    : Optional.empty();
         } catch (IOException e) {
-            return false;
+            return Optional.empty();
         }
     }
 

@@ -351,18 +351,50 @@ final class FlowCommandsIT {
                 .contains("both TEXT and")
                 .endsWith("2\n");
         assertThat(succeed("value get flows in --json")).contains("\"text\":\"\"");
-        assertThat(inShell("{ read l; run; }" + file, "value put flows in")).contains("the rest of");
-        assertThat(inShell("{ read l; run -- -; }" + file + "; : | run -", "value put flows in"))
+        assertThat(inShell("{ read l; run -- -; }" + file, "value put flows in"))
                 .doesNotContain("unibus:");
+        assertThat(inShell("echo new | run -; echo $?", "value put flows in"))
+                .contains("is a dash")
+                .endsWith("2\n");
         assertThat(succeed("value get flows in --json")).contains("\"text\":\"-\"");
-        assertThat(inShell("set -e; { read l; run -; }" + file + "; CALL_SERVICE=s run -" + file, "value put flows in"))
+        assertThat(inShell("CALL_SERVICE=s run text" + file, "value put flows in"))
                 .doesNotContain("unibus:");
-        assertThat(inShell("printf '%s\\n' a - b | while read l; do run $l || exit; done", "value put flows in"))
-                .doesNotContain("both TEXT and");
-        assertThat(inShell("echo new | \"${words[@]}\" -; :", "value put flows in"))
-                .contains("is a dash");
         assertThat(inShell("run alice" + file + "; :", "peers")).doesNotContain("both TEXT and");
         assertThat(inShell("{ run a --empty; run b; }" + file, signal)).containsSubsequence("'a'", "took 8 bytes");
+    }
+
+    @Test
+    void textIsRefusedBehindASlowProgramButNotBesideAnIdlePipe(@TempDir Path directory) throws Exception {
+        String put = "value put flows piped";
+        String out = "'" + directory.resolve("out") + "'";
+        String pipeline = "until [ -s " + out + " ]; do sleep 0.1; done | \"${words[@]}\" text &>" + out;
+
+        assertThat(inShell(pipeline + "; code=$?; cat " + out + "; echo $code", put))
+                .contains("both TEXT and")
+                .endsWith("2\n");
+        assertFails("alice", "value get flows piped", 1, "no value");
+        assertThat(inShell("run inherited && exec \"${words[@]}\" own", put)).doesNotContain("unibus:");
+        assertThat(succeed("value get flows piped --json")).contains("\"text\":\"own\"");
+    }
+
+    @Test
+    void loopKeepsItsLines(@TempDir Path directory) throws Exception {
+        String file = " <'" + Files.writeString(directory.resolve("input"), "one\ntwo\n") + "'";
+        String put = "value put flows looped";
+        String signal = "job signal flows " + jobs.submit("absent", "").id();
+
+        assertThat(inShell("{ read l; run; echo $?; cat; }" + file, put))
+                .contains("the rest of")
+                .endsWith("2\ntwo\n");
+        assertFails("alice", "value get flows looped", 1, "no value");
+        assertThat(inShell("{ read l; cat | run; }" + file, put)).doesNotContain("unibus:");
+        assertThat(succeed("value get flows looped --json")).contains("\"text\":\"two");
+        assertThat(inShell("printf 'a\\nb\\n' | while read l; do run $l || exit; done", put))
+                .doesNotContain("unibus:");
+        assertThat(inShell("printf 'a\\nb\\n' | { read l; run $l; echo $?; run $l --empty; cat; }", signal))
+                .containsSubsequence("that of the shell", "2\n", "has your signal 'a'")
+                .endsWith("b\n");
+        assertThat(inShell("echo yes | { cat | \"${words[@]}\" c; }", signal)).contains("took 4 bytes");
     }
 
     /** Returns all that a script prints in which {@code run} stands for a command. */
