@@ -234,6 +234,54 @@ class ToolTest(FakeTest):
         self.assertEqual(["secret" in error for error in errors], [False])
 
     @asynchronous
+    async def test_events_hold_the_error_of_an_inner_step_only_if_its_tool_goes_on(self) -> None:
+        def connect() -> None:
+            raise ConnectionError("hunter2")
+
+        async def plain() -> None:
+            await job.step("outer", lambda: job.step("connect", connect))
+
+        async def slow() -> None:
+            try:
+                await job.step("connect", connect)
+            finally:
+                await job.progress("Closing")
+                await neighbor_is_done.wait()
+
+        async def twice() -> None:
+            with contextlib.suppress(ConnectionError):
+                await job.step("connect", connect)
+            await job.step("connect", connect)
+
+        async def neighbor() -> None:
+            for number in range(3):
+                await job.step(f"read {number}", int)
+            neighbor_is_done.set()
+
+        for tool in plain, slow, twice:
+            job, neighbor_is_done = FakeJob("Go"), asyncio.Event()
+            with self.subTest(tool.__name__), self.assertLogs("unibus"):
+                self.assertEqual((await job.run(using(tool, neighbor))).text, "Error: ConnectionError | None")
+                self.assertNotIn("hunter2", str([job._attempt.events, job.steps]))
+
+    @asynchronous
+    async def test_replay_has_the_error_that_a_tool_has_caught(self) -> None:
+        async def then_waits() -> str:
+            try:
+                return await job.step("card", card)
+            except ConnectionError as error:
+                await approve("Send an invoice?")
+                return str(error)
+
+        async def already_waits() -> str:
+            return str((await asyncio.gather(job.sleep("nap", 60), job.step("card", card), return_exceptions=True))[1])
+
+        for tool in then_waits, already_waits:
+            job, card = FakeJob("Go"), mock.Mock(side_effect=[ConnectionError("No card."), "Paid."])
+            job.answer(tool.__name__, "Approve")
+            self.assertEqual((await job.run(using(tool))).text, "No card.")
+
+    @asynchronous
     async def test_model_learns_why_a_tool_has_ended(self) -> None:
         def closed() -> None:
             raise unibus.RetryAfterError("busy", "Closed today.", 86_400)
@@ -478,19 +526,56 @@ class ApprovalTest(FakeTest):
         self.assertEqual(await self.states(), ["done"] * 2)
 
     @asynchronous
-    async def test_approval_may_be_a_task_or_lose_a_race(self) -> None:
+    async def test_approval_may_be_a_task_or_follow_a_race(self) -> None:
         async def task() -> str:
             return (await asyncio.create_task(approve("Pay?"))).text
 
-        async def race() -> str:
-            rivals = [asyncio.create_task(approve("Pay?")), asyncio.create_task(current_turn().job.sleep("patience", 60))]
+        async def after_race() -> str:
+            rivals = [asyncio.create_task(current_turn().job.sleep(f"nap {each}", each)) for each in (1, 1e6)]
             await asyncio.wait(rivals, return_when=asyncio.FIRST_COMPLETED)
-            rivals[1].result()
-            return "Too late."
+            return await task()
 
-        self.job.answer("task", "Approve")
-        self.assertEqual((await self.job.run(using(task))).text, "Approve")
-        self.assertEqual((await FakeJob("Go").run(using(race))).text, "Too late.")
+        for tool in task, after_race:
+            (job := FakeJob("Go")).answer(tool.__name__, "Approve")
+            self.assertEqual((await job.run(using(tool))).text, "Approve")
+
+    @asynchronous
+    async def test_approval_beside_another_wait_is_refused(self) -> None:
+        async def patience(is_late: bool) -> None:
+            if is_late:
+                await job.step("read", int)
+            await job.sleep("patience", 60)
+
+        async def refund(is_late: bool) -> None:
+            if not runs:
+                runs.append("asked")
+                rivals = [asyncio.create_task(approve("Pay?")), asyncio.create_task(patience(is_late))]
+                tasks.extend(rivals)
+                for done in (await asyncio.wait(rivals, return_when=asyncio.FIRST_COMPLETED))[0]:
+                    done.result()
+            runs.append("paid")
+
+        tasks: list[asyncio.Task[object]] = []
+        for is_late in False, True:
+            runs, job = [], FakeJob("Go")
+            with self.subTest(is_late), self.fails("agent-unsupported", "beside another wait"):
+                await job.run(using(lambda is_late=is_late: refund(is_late)))
+            self.assertEqual(runs, ["asked"])
+        await asyncio.gather(*tasks, return_exceptions=True)
+
+    @asynchronous
+    async def test_replay_waits_for_all_approvals_side_by_side(self) -> None:
+        async def refund() -> None:
+            if not job.asked:
+                await asyncio.gather(approve("Anna?", timeout=60), approve("Bert?", timeout=600))
+            paid.append(480)
+
+        for answers in ["Approve"], ["Approve", "Decline"], ["Approve", "Approve"]:
+            paid, job = [], FakeJob("Go")
+            for answer in answers:
+                job.answer("refund", answer)
+            await job.run(using(refund))
+            self.assertEqual((len(job.asked), len(paid)), (2, answers == ["Approve", "Approve"]))
 
     @asynchronous
     async def test_thread_without_the_context_of_its_tool_cannot_drop_an_approval(self) -> None:
@@ -591,6 +676,34 @@ class MemoryTest(FakeTest):
 
 
 class QueueTest(BusTest):
+    def test_question_of_0_7_0_binds_a_replay_that_would_not_ask(self) -> None:
+        async def refund() -> str:
+            """Asks as 0.7.0 did, without storing the terms. Its replay does not ask."""
+            job = current_turn().job
+            if job.id not in asked:
+                asked.add(job.id)
+                timeout = 1 if job.text == "Wait" else None
+                await job.ask("refund 44136fa355b3 1", "Zurück? " * 30, choices=["Approve", "Decline"], timeout=timeout)
+            return "Paid."
+
+        async def until_asked(job: unibus.Job) -> None:
+            while not ((await job.info()).phase == "delayed" and await job.question()):  # noqa: ASYNC110
+                await asyncio.sleep(0.05)
+
+        async def talk() -> None:
+            async with bobs.work("support", using(refund), park_at_once=True):
+                jobs = [await room.submit("support", text) for text in ("Approve", "Decline", "Wait")]
+                for job, answer in zip(jobs, ("Approve", "Decline"), strict=False):
+                    await asyncio.wait_for(until_asked(job), 30)
+                    await job.answer(answer)
+                results = [(await job.result()).text for job in jobs]
+                self.assertEqual(results, ["Paid.", "Error: Declined.", "Error: Nobody has approved it in time."])
+
+        asked: set[str] = set()
+        room, bobs = run(self.shared_room(queue=True))
+        self.addCleanup(lambda: run(room.delete()))
+        run(talk())
+
     def test_conversations_are_listed_read_and_deleted(self) -> None:
         async def talk() -> None:
             async with bobs.work("support", agent(echo)):

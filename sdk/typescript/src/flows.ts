@@ -87,6 +87,8 @@ export interface FlowStore {
 /** The questions in a queue, or in a fake of it. */
 export interface QuestionStore {
   ask(name: string, question: AskedQuestion, inTurn: boolean): Promise<Poll<JobAnswer | undefined>>;
+  /** Gives the question that an earlier run has last asked under a stored name. */
+  find(name: string): Promise<AskedQuestion | undefined>;
 }
 
 export function refuse(error: unknown): never {

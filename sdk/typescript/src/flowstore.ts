@@ -6,6 +6,7 @@ import { inBatches, type JobRoom } from './jobs.js';
 import type { Poll } from './run/host.js';
 import type { StepPages } from './run/pages.js';
 import type { StepStore } from './steps.js';
+import { readQuestion } from './storedquestions.js';
 import type { ChildJob, Content } from './types.js';
 import type { Fields } from './wire.js';
 
@@ -76,6 +77,10 @@ export function questionStoreOf(request: Request, pages: StepPages): QuestionSto
       if (past?.answer && isDeepStrictEqual(terms, [past.text, past.choices, past.allow]))
         return { value: past.answer, endedMs: past.endedMs };
       return await poll(request, 'questions.ask', { ...question, name, inTurn }, 'answer');
+    },
+    async find(name) {
+      const step = pages.lastQuestion(name);
+      return step ? readQuestion((await request<{ value: Content }>('steps.find', { name: step })).value.data) : undefined;
     },
   };
 }

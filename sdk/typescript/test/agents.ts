@@ -408,14 +408,121 @@ test('no event holds the text of a tool that is tried again', async (t) => {
   );
 });
 
-test('a tool that does not await its approval fails the job, but an approval may lose a race', async () => {
-  const race = () => Promise.race([approve('Pay?'), currentTurn().job.sleep('patience', 60_000)]).then(() => 'Too late');
-
+test('a tool that does not await its approval fails the job', async () => {
   await assert.rejects(
     resultsOf(new FakeJob(''), () => void approve('Pay?')),
     { code: 'approval-not-awaited' },
   );
-  assert.deepEqual(await resultsOf(new FakeJob(''), race), ['Too late']);
+});
+
+test('an approval is refused beside another wait, but may follow a race', async () => {
+  const nap = (durationMs: number) => currentTurn().job.sleep(`nap ${durationMs}`, durationMs);
+  const lateNap = async () => {
+    await currentTurn().job.step('read', () => 48);
+    await nap(60_000);
+  };
+  for (const rivals of [() => [approve('Pay?'), nap(1000)], () => [nap(1000), approve('Pay?')], () => [approve('Pay?'), lateNap()]]) {
+    const runs: string[] = [];
+    const pay = async () => {
+      if (runs.push('begun') === 1) await Promise.race(rivals());
+      runs.push('paid');
+    };
+
+    await assert.rejects(resultsOf(new FakeJob(''), pay), { code: 'agent-unsupported', message: /beside another wait/ });
+    assert.deepEqual(runs, ['begun']);
+  }
+  const job = new FakeJob('');
+  job.answer('pay', 'Approve');
+  const afterRace = () => Promise.race([nap(1000), nap(1e9)]).then(async () => (await approve('Pay?')).text);
+  assert.deepEqual(await resultsOf(job, afterRace), ['Approve']);
+});
+
+test('a replay waits for all approvals side by side', async () => {
+  for (const [answers, result] of [
+    [['Approve'], 'Error: Nobody has approved it in time.'],
+    [['Approve', 'Decline'], 'Error: Declined.'],
+    [['Approve', 'Approve'], 'Paid'],
+  ] as const) {
+    const job = new FakeJob('');
+    for (const answer of answers) job.answer('pay', answer);
+    const pay = async () => {
+      if (job.asked.length === 0) await Promise.all([approve('Anna?', { timeoutMs: 1000 }), approve('Bert?', { timeoutMs: 9000 })]);
+      return 'Paid';
+    };
+
+    assert.deepEqual([await resultsOf(job, pay), job.asked.length], [[result], 2]);
+  }
+});
+
+test('a question of 0.7.0 binds a replay that would not ask', async () => {
+  const [queue] = await sharedRoom('agents.upgrade', { queue: true });
+  const asked = new Set<string>();
+  // It asks as 0.7.0 did, without storing the terms.
+  const pay = async () => {
+    const { job } = currentTurn();
+    if (asked.has(job.id)) return 'Paid';
+    asked.add(job.id);
+    const timeoutMs = job.text === 'Wait' ? 1000 : undefined;
+    return await job.ask('pay 44136fa355b3 1', 'Zurück? '.repeat(30), { choices: ['Approve', 'Decline'], timeoutMs });
+  };
+  const reply = async (turn: Turn) => {
+    const result = await turn.tool('pay', '{}', pay);
+    await turn.model((say) => say(String(result)));
+  };
+  await using _ = await queue.work('support', agent(reply), { parkAtOnce: true });
+
+  const results: string[] = [];
+  for (const text of ['Approve', 'Decline', 'Wait']) {
+    const job = await queue.submit('support', text);
+    if (text !== 'Wait') {
+      await until(async () => (await job.info()).phase === 'delayed' && Boolean(await job.question()));
+      await job.answer(text);
+    }
+    results.push((await job.result()).text);
+  }
+
+  assert.deepEqual(results, ['Paid', 'Error: Declined.', 'Error: Nobody has approved it in time.']);
+});
+
+test('the events hold the error of an inner step only if its tool goes on', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const { FakeHost }: typeof import('../dist/testing/host.js') = await import(new URL('../../dist/testing/host.js', import.meta.url).href);
+  const notes = t.mock.method(FakeHost.prototype, 'note');
+  const connect = () => currentTurn().job.step('connect', () => Promise.reject(new Error('hunter2')));
+  let neighbor: Promise<unknown> | undefined;
+  const read = async () => {
+    for (const number of [1, 2, 3]) await currentTurn().job.step(`read ${number}`, () => number);
+  };
+  const beside = () => {
+    neighbor = read();
+    return neighbor;
+  };
+
+  for (const tool of [
+    () => currentTurn().job.step('outer', connect),
+    () => connect().finally(() => neighbor),
+    () => connect().catch(connect),
+  ]) {
+    assert.deepEqual(await resultsOf(new FakeJob(''), tool, beside), ['Error: Error', null]);
+  }
+
+  const events = JSON.stringify(notes.mock.calls.map((call) => call.arguments));
+  assert.match(events, /"fail"/);
+  assert.doesNotMatch(events, /hunter2/);
+});
+
+test('a replay has the error that a tool has caught', async () => {
+  let tries = 0;
+  const card = () => currentTurn().job.step('card', () => (tries++ ? 'Paid' : Promise.reject(new Error('No card'))));
+  const thenWaits = () => card().catch((error) => approve('Send an invoice?').then(() => error.message));
+  const alreadyWaits = async () => (await Promise.all([currentTurn().job.sleep('nap', 60_000), card().catch((error) => error.message)]))[1];
+
+  for (const tool of [thenWaits, alreadyWaits]) {
+    const job = new FakeJob('');
+    job.answer('pay', 'Approve');
+    tries = 0;
+    assert.deepEqual(await resultsOf(job, tool), ['No card']);
+  }
 });
 
 test('a refused input is not told again, and a request above the rate of tokens is not waited out', async () => {

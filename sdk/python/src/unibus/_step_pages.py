@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 from collections import deque
 from collections.abc import Awaitable, Callable
 
@@ -27,6 +28,11 @@ class StepPages:
                     offset = self._unread[name]
                     self.add(offset, await self._read(offset))
         return next((page.pop(name) for page in self._pages if name in page), {})
+
+    def last_question(self, name: str) -> str | None:
+        """Returns the step that holds the last question of a stored name."""
+        pattern = re.compile(re.escape(name) + " ↻[0-9a-f]{32}")
+        return next(filter(pattern.fullmatch, reversed(self._names)), None)
 
     def clear(self) -> None:
         """Frees the outcomes that nobody has taken, such as those inside a stored step."""

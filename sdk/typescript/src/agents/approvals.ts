@@ -4,17 +4,15 @@ import { questionOf } from '../flows.js';
 import type { RunOperation } from '../run/operation.js';
 import type { JobAnswer } from '../types.js';
 import type { TurnContext } from './patience.js';
+import { unsupported } from './problems.js';
 import type { ApproveOptions } from './types.js';
 
 const CHOICES = ['Approve', 'Decline'];
 const MAX_CHANGES = 3;
+const ONE_WAIT = 'no replay runs a tool while its question is open, so give approve() a timeoutMs, or await one after the other';
 
 interface Terms extends ApproveOptions {
   text: string;
-  /** Is true if nothing else was open in the call, such as a sleep. A replay can then await the answer without the tool's code. */
-  isAlone?: boolean;
-  /** The uses of names inside the call, which a replay must count although it skips the tool. */
-  counts?: string;
 }
 
 interface Question {
@@ -33,45 +31,44 @@ export class CallQuestions {
   readonly #key: string;
   readonly #step: RunOperation;
   readonly #questions: Question[] = [];
-  #asking = 0;
+  /** The open questions that no earlier run has asked. */
+  #new = 0;
+  /** The latest other waits that began side by side. */
+  #waits: RunOperation[] = [];
   #decline: PermanentError | undefined;
 
-  constructor(context: TurnContext, key: string) {
+  constructor(context: TurnContext, key: string, step: RunOperation) {
     this.#context = context;
     this.#key = key;
-    this.#step = context.host.currentRun().callingStep() as RunOperation;
+    this.#step = step;
+    step.onInnerWait = (wait) => this.#onWait(wait);
   }
 
-  /** Is true if an earlier run has asked something that is not approved, and that this try has not asked. */
-  get hasSkipped(): boolean {
-    if (this.#questions.length === 0) return this.#context.journal.stateOf(this.#key) === 'asking';
-    return this.#questions.some(({ state, answer, isClaimed }) => state === 'open' && !answer && !isClaimed);
-  }
-
-  /** Reads the questions of earlier runs, and awaits an open one. It throws if one is declined. */
+  /** Reads the questions of earlier runs, and awaits the open ones. It throws if one is declined. */
   async recall(): Promise<void> {
     const run = this.#context.host.currentRun();
     for (;;) {
       const name = this.#nextName();
-      const stored = await this.#orFail(() => run.find(`${name} terms`));
-      if (!stored) break;
-      const terms: Terms = JSON.parse(stored.text);
+      const terms = await this.#orFail(() => this.#storedTerms(name));
+      if (!terms) break;
       this.#questions.push({ name, terms, isClaimed: false, state: await this.#poll(name, terms) });
     }
-    const decisive = this.#questions.filter(({ state, terms }) => (state === 'open' ? terms.isAlone : state));
-    if (decisive.every(({ state }) => state === 'approved')) return;
+    const unapproved = this.#questions.filter(({ state }) => state === 'open' || state === 'declined');
+    if (unapproved.length === 0) return;
     run.loosenInside(); // the steps before the question may never come
+    const settle = async (question: Question) => {
+      question.answer = await this.#await(question.name, question.terms);
+    };
     try {
-      for (const question of decisive) question.answer = await this.#await(question.name, question.terms);
+      await Promise.all(unapproved.map(settle));
     } finally {
-      const counts = this.#questions.at(-1)?.terms.counts;
-      if (this.#decline && counts) run.counts.skipInside(this.#step, counts);
+      if (this.#decline) run.skipInside(this.#step);
     }
   }
 
-  /** Returns whether no earlier run has asked a question. One of 0.7.0 has no terms, and is known only by its name. */
+  /** Returns whether no earlier run has asked a question. */
   isNew(text: string, options: ApproveOptions | undefined): boolean {
-    return !this.#find({ text, allow: options?.allow }) && !this.#context.host.currentRun().hasAsked(this.#nextName());
+    return !this.#find({ text, allow: options?.allow });
   }
 
   /** Gives the approval of a text. Another text is another question, so no answer counts for what its signer has not seen. */
@@ -79,16 +76,38 @@ export class CallQuestions {
     if (this.#decline) throw this.#decline;
     const terms = { text, allow: options?.allow, timeoutMs: options?.timeoutMs };
     const known = this.#find(terms);
+    if (!known && this.#hasRivals()) this.#refuseRival();
     const question = known ?? this.#add(terms);
     question.isClaimed = true;
-    this.#asking++;
+    if (!known) this.#new++;
     try {
       if (!known) await this.#store(question);
       await announce();
       return question.answer ?? (await this.#await(question.name, terms));
     } finally {
-      this.#asking--;
+      if (!known) this.#new--;
     }
+  }
+
+  async #storedTerms(name: string): Promise<Terms | undefined> {
+    const { host } = this.#context;
+    const stored = await host.currentRun().find(`${name} terms`);
+    return stored ? JSON.parse(stored.text) : await host.questions.find(`ask ${name}`); // 0.7.0 has stored only the question
+  }
+
+  #onWait(wait: RunOperation): void {
+    if (this.#questions.some(({ name }) => wait.name === `ask ${name}`)) return;
+    if (this.#new > 0) this.#refuseRival();
+    this.#waits = this.#hasRivals() ? [...this.#waits, wait] : [wait];
+  }
+
+  /** Once one of some waits has ended, the others may be the losers of a race, which nobody awaits. */
+  #hasRivals(): boolean {
+    return this.#waits.length > 0 && this.#waits.every((wait) => this.#context.host.currentRun().isOpen(wait));
+  }
+
+  #refuseRival(): never {
+    throw this.#context.journal.fail(unsupported(`an approval beside another wait in '${this.#key}'`, ONE_WAIT));
   }
 
   #find(terms: Terms): Question | undefined {
@@ -113,8 +132,8 @@ export class CallQuestions {
     const run = this.#context.host.currentRun();
     // The await also lets those waits begin that the tool starts beside the question.
     await this.#orFail(() => questionOf(name, terms.text, terms));
-    const isAlone = this.#asking === 1 && !run.hasOpenInside(this.#step);
-    await this.#orFail(() => run.store(`${name} terms`, JSON.stringify({ ...terms, isAlone, counts: run.counts.inside(this.#step) })));
+    this.#context.journal.check();
+    await this.#orFail(() => run.store(`${name} terms`, JSON.stringify(terms)));
   }
 
   async #await(name: string, { text, allow, timeoutMs }: Terms): Promise<JobAnswer> {

@@ -8,6 +8,7 @@ import type { ToolCallInfo } from '../conversations.js';
 import { CallError, JobSleep, PermanentError, RetryAfterError } from '../errors.js';
 import { classOf, isOfClass, textOf } from '../failures.js';
 import { nameOf } from '../incoming.js';
+import type { RunOperation } from '../run/operation.js';
 import type { JobAnswer } from '../types.js';
 import { handled, ignore } from '../waiting.js';
 import { CallQuestions } from './approvals.js';
@@ -26,7 +27,6 @@ type CallName = Pick<ToolCallInfo, 'key' | 'tool' | 'arguments'>;
 const NOT_AWAITED = 'has ended without awaiting approve(), so it has run without an approval: write `await approve(...)`';
 /** Is for a finished call without a result. After an error, the model would call the tool again. */
 const LOST_RESULT = 'The tool was completed, but its result is lost:';
-const SKIPPED = 'has run without the approval that it had asked for: check its effect, and decide in a step whether it asks';
 const STORE_THE_MODEL = 'a replay would repeat that call, so make an inner agent with subagent(), or call it inside currentTurn().job.step';
 
 const running = new AsyncLocalStorage<ToolRun>();
@@ -147,13 +147,13 @@ export class ToolRun {
 
   async #try(work: () => unknown): Promise<unknown> {
     this.#approvals = [];
-    this.#questions = new CallQuestions(this.#context, this.#call.key);
+    const step = this.#context.host.currentRun().callingStep() as RunOperation;
+    this.#questions = new CallQuestions(this.#context, this.#call.key, step);
     this.#lacksApproval = false;
     await this.#announce('begun');
     await this.#questions.recall();
-    const result = await this.#work(work);
-    if (this.#approvals.some(({ isAwaited }) => !isAwaited)) await this.#failUnapproved(NOT_AWAITED);
-    if (this.#questions.hasSkipped && !this.#context.journal.hasEnded) await this.#failUnapproved(SKIPPED);
+    const result = await this.#work(work, step);
+    if (this.#approvals.some(({ isAwaited }) => !isAwaited)) await this.#failUnapproved();
     // A tool that catches all errors also returns when it was declined, and when its job begins to wait.
     if (this.#lacksApproval || this.#context.job.signal.reason instanceof JobSleep) this.#context.journal.check();
     else this.#returned = handled(this.#note('done'));
@@ -179,17 +179,19 @@ export class ToolRun {
     return `${LOST_RESULT} it could not be stored.`;
   }
 
-  async #failUnapproved(problem: string): Promise<never> {
-    const error = this.#context.journal.fail(new PermanentError('approval-not-awaited', `The tool '${this.#call.tool}' ${problem}`));
+  async #failUnapproved(): Promise<never> {
+    const error = this.#context.journal.fail(new PermanentError('approval-not-awaited', `The tool '${this.#call.tool}' ${NOT_AWAITED}`));
     await this.#note('done');
     throw error;
   }
 
-  async #work(work: () => unknown): Promise<unknown> {
+  async #work(work: () => unknown, step: RunOperation): Promise<unknown> {
     const { host, journal } = this.#context;
+    step.innerErrors = 'withheld'; // a replay needs only those that the tool catches
     try {
       return await running.run(this, async () => runToEnd(await work()));
     } catch (error) {
+      step.innerErrors = 'dropped';
       if (journal.hasEnded || host.currentRun().failures.fatal || isOfClass(error, CallError)) throw error;
       const details = textOf(error, () => String(Object(error).stack ?? error));
       host.currentRun().warn(`has an error in the tool '${this.#call.tool}': ${details}`);

@@ -36,6 +36,8 @@ export class RunEvents {
   readonly #unsentFailures = new Map<string, { failed: RunOperation; begun: number }>();
   /** The errors with a delay of steps that keep failures, by the stored names. */
   readonly #keeps = new Map<string, { use: string; counts: string; kept: RetryAfterError }>();
+  /** The errors that are noted without their data, by the step around them. */
+  readonly #withheld = new Map<RunOperation, { step: RunOperation; counts: string; error: string }[]>();
   #unsent: RunEvent[] = [];
   #begun = 0;
   #beginnings: number;
@@ -100,6 +102,7 @@ export class RunEvents {
     if (mayFollowTimer && this.#past.beginning(onlyRival.id) && this.#past.beginning(id)) this.repeatedTimeOut ??= onlyRival.stored;
     if (isIndependent) this.#certain.add(id);
     this.#keeps.delete(operation.stored);
+    this.noteWithheld(operation);
     if (this.#isNoting && !this.#past.beginning(id)) {
       if (operation.binds) this.#noteKeeps();
       this.#noteBeginning(operation);
@@ -138,13 +141,27 @@ export class RunEvents {
       for (const [stored, { outer }] of this.#unsavedErrors) if (outer.includes(step)) this.#unsavedErrors.delete(stored);
       if ('tried' in failure) for (const ids of [this.#tries, this.#certain]) ids.add(id);
       else this.#unsavedErrors.set(step.stored, step);
-      const error = 'tried' in failure ? failure.tried.text : freeze(failure.error);
+      const error = 'tried' in failure ? failure.tried.text : this.#withhold(step, counts, freeze(failure.error));
       this.#note({ kind: 'fail', use: id, counts: counts || undefined, error });
     }
     if (step.keepsFailure && 'error' in failure && isOfClass(failure.error, RetryAfterError)) {
       this.#keeps.set(step.stored, { use: id, counts, kept: failure.error });
     }
     this.#close('fail', step);
+  }
+
+  /** Completes the errors after which the steps around an operation have gone on. Another try of the same step needs none. */
+  noteWithheld(follower: RunOperation): void {
+    for (const outer of follower.outer) {
+      const withheld = this.#withheld.get(outer);
+      if (!withheld || outer.innerErrors !== 'withheld' || !this.#isNoting) continue;
+      if (withheld.some(({ step }) => step.stored === follower.stored)) continue;
+      this.#withheld.delete(outer);
+      for (const { step, counts, error } of withheld) {
+        this.#unsavedErrors.set(step.stored, step);
+        this.#note({ kind: 'fail', use: step.id, counts: counts || undefined, error });
+      }
+    }
   }
 
   cancel(wait: RunOperation): void {
@@ -230,6 +247,14 @@ export class RunEvents {
   #mayOvertake(operation: RunOperation, open: readonly RunOperation[]): boolean {
     const isWithinReach = (other: RunOperation) => other !== operation && operation.outer.every((step) => other.outer.includes(step));
     return operation.binds && !isReacting(this) && open.some(isWithinReach);
+  }
+
+  /** Returns what may be noted of an error now. */
+  #withhold(step: RunOperation, counts: string, error: string): string | undefined {
+    const outer = step.outer.findLast(({ innerErrors }) => innerErrors !== 'noted');
+    if (!outer) return error;
+    this.#withheld.set(outer, [...(this.#withheld.get(outer) ?? []), { step, counts, error }]);
+    return undefined;
   }
 
   #lacksClosing({ id }: RunOperation): boolean {

@@ -44,6 +44,11 @@ export class NameCounts {
     }
   }
 
+  skipStored(step: RunOperation, stored: string): void {
+    const [, name = stored, count = 1] = /^(.*) ↻([1-9]\d*)$/s.exec(stored) ?? [];
+    this.#raise(name, Number(count), [...step.enclosing, step]);
+  }
+
   #raise(name: string, count: number, steps: RunOperation[]): void {
     const before = this.#counts.get(name) ?? 0;
     for (const { inner } of steps) inner.set(name, inner.get(name) ?? before);

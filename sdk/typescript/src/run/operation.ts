@@ -51,6 +51,10 @@ export class RunOperation {
   seal: unknown;
   /** Is set for a step with a time-out, and aborts at that time. */
   timeout: AbortSignal | undefined;
+  /** The data of a withheld error is noted only once this step has gone on after it, and that of a dropped one never. */
+  innerErrors: 'noted' | 'withheld' | 'dropped' = 'noted';
+  /** May refuse a wait that is about to begin inside it. */
+  onInnerWait: ((wait: RunOperation) => void) | undefined;
   /** Does the work of a step, or polls a wait or a spawn. */
   readonly perform: () => Promise<Outcome | 'pending'>;
 

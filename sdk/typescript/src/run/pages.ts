@@ -1,5 +1,6 @@
 import type { Content, JobAnswer } from '../types.js';
 import { ignore } from '../waiting.js';
+import { QUESTION_ID } from './past.js';
 
 /** The value of a step, the end of a sleep, or an answer with its question. */
 export type PastStep = {
@@ -33,6 +34,11 @@ export class StepPages {
     this.#names = names;
     this.#unread = new Map(names.map((name, index) => [name, index]));
     this.#add(0, first);
+  }
+
+  /** Returns the step that holds the last question of a stored name. */
+  lastQuestion(name: string): string | undefined {
+    return this.#names.findLast((step) => step.startsWith(name) && QUESTION_ID.test(step.slice(name.length)));
   }
 
   /** Frees the outcomes that nobody has taken, such as those inside a stored step. */

@@ -6,7 +6,7 @@ import { nameIn, nextTry, RunNotes } from './notes.js';
 import type { FailedTry } from './tries.js';
 
 /** Follows the name of a question in the step that holds it. The name alone holds the answer. */
-const QUESTION_ID = /^ ↻[0-9a-f]{32}$/;
+export const QUESTION_ID = /^ ↻[0-9a-f]{32}$/;
 
 /** Branches that start together begin their steps within this time of each other. */
 const LATE_MS = 50;
@@ -100,8 +100,9 @@ export class RunPast {
     return this.placeOfStep(stored) !== undefined;
   }
 
-  hasQuestion(stored: string): boolean {
-    return this.#notes.begins.has(`1 ${stored}`) || [...this.#steps.keys()].some((step) => step.startsWith(`${stored} ↻`));
+  /** Returns the stored names of the operations that have ended inside a step. */
+  endedInside(id: string): string[] {
+    return [...this.#inside([id])].filter((inner) => this.isClosedAs(inner, 'end')).map(nameIn);
   }
 
   /** Returns the id of an operation that is about to begin. */

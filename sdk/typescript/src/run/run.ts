@@ -208,9 +208,9 @@ export class StepRun {
     if (step) this.#past.loosenInside(step.id);
   }
 
-  /** Returns whether an earlier run has asked the question of a name. */
-  hasAsked(name: string): boolean {
-    return this.#past.hasQuestion(`ask ${name}`);
+  /** Counts the names that earlier runs have used inside a step, whose work this run leaves out. */
+  skipInside(step: RunOperation): void {
+    for (const stored of this.#past.endedInside(step.id)) this.counts.skipStored(step, stored);
   }
 
   /** Returns the first name whose next use an earlier run has begun, and that is not open. */
@@ -235,8 +235,8 @@ export class StepRun {
     return this.#outer().findLast(({ isOver }) => !isOver);
   }
 
-  hasOpenInside(step: RunOperation): boolean {
-    return this.#order.open.inside(step).length > 0;
+  isOpen(operation: RunOperation): boolean {
+    return this.#order.open.all.includes(operation);
   }
 
   emittingStep(): PartSource {
@@ -271,6 +271,7 @@ export class StepRun {
       keepsFailure: terms.keepsFailure === true,
       perform,
     });
+    if (operation.isWait && kind !== 'pause') for (const step of operation.enclosing) step.onInnerWait?.(operation);
     const isOfOtherKind = (other: RunOperation) => other.isWait && (other.kind === 'question') !== (kind === 'question');
     if (operation.isWait) this.#asksInTurn &&= !this.#order.open.all.some(isOfOtherKind);
     this.#order.begin(operation);

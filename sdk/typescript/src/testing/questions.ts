@@ -52,6 +52,10 @@ export class FakeQuestions implements QuestionStore {
     return poll;
   }
 
+  async find(storedName: string): Promise<AskedQuestion | undefined> {
+    return this.#current.get(storedName)?.question;
+  }
+
   #requireNoReversal(storedName: string, { name, choices = [] }: AskedQuestion, possible: readonly (string | undefined)[]): void {
     const earlier = this.#actedOn.get(storedName);
     if (!earlier || possible.includes(match(earlier, choices))) return;

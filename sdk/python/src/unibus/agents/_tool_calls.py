@@ -125,14 +125,18 @@ class ToolCall:
         key = _digest(f"{self._run.job.id} {self._key}")[:32]
         running_try.set(running := ToolTry(self._run, self._key, self._tool, key, self._store))  # each step has its own context
         await self._store("begun")
-        await running.review_questions(self._notes.state_of(self._key))
+        await running.review_questions()
+        step = self._run.calling_step()
+        step.inner_errors = "withheld"  # a replay needs only those that the tool catches
         try:
             value = await _run_to_end(self._work())
         except BaseException as error:
+            step.inner_errors = "dropped"
             if is_failure(error) and not self._run.has_failed:
                 await self._on_error(error)
             raise
         finally:
+            step.inner_errors = "dropped"  # LangChain's module returns an exception as a `Failure`
             running.threads.end()
         if not self._run.has_parked:
             await running.require_awaited_approvals()

@@ -24,7 +24,6 @@ _NOT_AWAITED = (
     "the tool %r has ended without awaiting approve(), so it has run without an approval: "
     "write `await approve(...)` in an async function, or call a plain function with asyncio.to_thread"
 )
-_SKIPPED = "a replay of the tool %r has run without the approval that it had asked for: decide in a step whether it asks"
 _STORE_THE_WORK = (
     "give an inner agent Durable(), move its hooks into wrap_model_call, and do other work before the question in current_turn().job.step"
 )
@@ -57,15 +56,12 @@ class ToolTry:
         self._tool = tool
         self._store = store
         self._questions = CallQuestions(run, key)
-        self._lacks_terms = False
         self._answers: list[tuple[object, JobAnswer]] = []
         self._reusable: list[tuple[object, JobAnswer]] = []
         self._reuses = 0
 
-    async def review_questions(self, state: CallState | None) -> None:
+    async def review_questions(self) -> None:
         """Ends a call that was declined, before its code can take a path that does not ask."""
-        if state == "begun":
-            return
         try:
             decline = await self._questions.review()
         except Exception as error:
@@ -73,8 +69,7 @@ class ToolTry:
         if decline:
             await self._run.skip_inner_operations()
             await self._end_declined(decline)
-        self._lacks_terms = state == "asking" and not self._questions  # as after a worker of 0.7.0
-        if self._questions and not self._questions.has_skipped_one:
+        if self._questions:
             await self._store("approved")
 
     async def approve(self, text: str, allow: Iterable[str] | None, timeout: float | None) -> JobAnswer:
@@ -106,21 +101,16 @@ class ToolTry:
         self._reusable, self._answers = self._answers + self._reusable, []
 
     async def require_awaited_approvals(self) -> None:
-        """Lets only an approval pass that was cancelled, or that may have lost a race against another operation of the job."""
+        """Lets only an approval pass that was cancelled, or that may have lost a race against a step."""
         if self.open_approvals:
             await let_tasks_react()
         unbegun = [approval for approval, has_begun in self.open_approvals.items() if not has_begun]
         if unbegun or (self.open_approvals and not self._run.has_ended_operations()):
             for approval in unbegun:
                 approval.close()
-            await self._fail_unapproved(_NOT_AWAITED % self._tool)
-        if self._questions.has_skipped_one or (self._lacks_terms and not self._questions):
-            await self._fail_unapproved(_SKIPPED % self._tool)
-
-    async def _fail_unapproved(self, reason: str) -> NoReturn:
-        await self._store("done")
-        _log.error("%s fails, since %s", label_of(self._run.job), reason)
-        self._run.fail(PermanentError("approval-not-awaited", reason))
+            await self._store("done")
+            _log.error("%s fails, since %s", label_of(self._run.job), reason := _NOT_AWAITED % self._tool)
+            self._run.fail(PermanentError("approval-not-awaited", reason))
 
     async def _end_declined(self, decline: PermanentError) -> NoReturn:
         self.decline, self.lacks_approval = decline, True
@@ -136,7 +126,6 @@ class ToolTry:
                 self._run.refuse(f"an approval in the tool {self._tool!r} after {work}, which a replay would repeat", _STORE_THE_WORK)
             await self._store("asking")
             await let_tasks_react()  # its rivals begin
-            is_alone = len(self.open_approvals) <= 1 and not self._run.has_open_operations()
-            return await self._questions.ask(text, members, timeout, is_alone=is_alone)
+            return await self._questions.ask(text, members, timeout)
         except Exception as error:  # the model cannot mend a question that cannot be asked
             self._run.fail(error)

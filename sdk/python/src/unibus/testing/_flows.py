@@ -107,6 +107,9 @@ class FakeFlows:
     async def ask(self, name: str, question: AskedQuestion, in_turn: bool) -> Ended[JobAnswer | None] | None:
         return self.questions.ask(name, question)
 
+    async def find_question(self, name: str) -> AskedQuestion | None:
+        return self.questions.find(name)
+
     def withdraw(self, name: str) -> None:
         """Leaves the signal that a cancelled wait has found to the next one."""
         self._heard.pop(name, None)

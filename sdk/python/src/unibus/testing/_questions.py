@@ -58,6 +58,9 @@ class FakeQuestions:
         self._require_no_reversal(use, question, [answer.text] if answer else [])
         return Ended(answer, ended)
 
+    def find(self, use: str) -> AskedQuestion | None:
+        return self._current.get(use)
+
     def _require_no_reversal(self, use: str, question: AskedQuestion, possible: Iterable[str]) -> None:
         earlier = self._acted_on.get(use)
         if earlier and _match(earlier, question) not in possible:

@@ -97,7 +97,7 @@ final class ConversationPromisesTest {
             store.noteCall(job.id(), "a", "refund", "{}", CallState.DONE);
             throw JobFailureException.permanent("blocked", "a guard has found a card");
         }
-        store.finish(job.id(), Optional.of("[" + job.text() + "]"));
+        store.finish(job.id(), Optional.of("[" + (job.text().equals("ramble") ? digits(400_000) : job.text()) + "]"));
         job.reply(turn.history());
     }
 
@@ -422,6 +422,22 @@ final class ConversationPromisesTest {
         send("late", text + text).await(LONG);
         assertThat(groups()).contains("late", "guest 12").doesNotContain("guest 0");
         assertThat(conversations.fullness()).isLessThan(0.8);
+    }
+
+    @Test
+    void turnWhoseMessagesFindNoSpaceFailsAndItsRetryIsRemembered() {
+        fillTo(0.8);
+
+        JobHandle job = send("anna", "ramble");
+
+        assertFails("conversations-full", job);
+        groups().stream().filter(group -> group.startsWith("guest")).forEach(conversations::delete);
+        world.time.pass(MOMENT);
+        assertThat(job.retry()).isTrue();
+        job.await(LONG);
+        assertThat(conversations.turns("anna"))
+                .extracting(ConversationTurn::messages)
+                .containsExactly(Optional.of("[" + digits(400_000) + "]"));
     }
 
     @Test

@@ -267,6 +267,6 @@ public final class QueueConversations implements TurnStore {
 
     @Override
     public void finish(String job, Optional<String> messages) {
-        writer.finish(job, messages);
+        writer.change(job, turn -> turn.finished(messages));
     }
 }

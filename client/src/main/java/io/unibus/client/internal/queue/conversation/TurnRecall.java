@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.conversation;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.relay.TurnStore;
 import io.unibus.client.job.ConversationTurn;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,8 @@ final class TurnRecall {
     private static final int WINDOW_BYTES = 256 << 10;
 
     /** The failures of a job that its input cannot have caused. */
-    private static final Set<String> OUTAGES = Set.of("model-unavailable", "time-limit", CallException.ABANDONED);
+    private static final Set<String> OUTAGES = Set.of(
+            "model-unavailable", "time-limit", CallException.ABANDONED, ConversationSpace.FULL, QueueLimits.QUEUE_FULL);
 
     /** After so many refused turns, the notes before them may be the cause, and keep only the names and states of their calls. */
     private static final int SUSPECT_AFTER = 2;

@@ -13,7 +13,6 @@ import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.relay.TurnStore;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.CheckedRuntime;
-import io.unibus.client.internal.runtime.ClientLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -152,19 +151,6 @@ final class TurnWriter {
         } finally {
             lastChanges.remove(job.id(), end);
             end.complete(true);
-        }
-    }
-
-    /** Finishes a turn. It has answered and may have paid, so it ends well even if its messages find no space. */
-    void finish(String id, Optional<String> messages) {
-        try {
-            change(id, turn -> turn.finished(messages));
-        } catch (ProblemException e) {
-            if (!e.hasCode(ConversationSpace.FULL) && !e.hasCode(QueueLimits.QUEUE_FULL)) {
-                throw e;
-            }
-            change(id, turn -> turn.finished(Optional.empty()));
-            ClientLog.warn("the turn of job {0} keeps only its input, its text and its calls. {1}", id, e.detail());
         }
     }
 
