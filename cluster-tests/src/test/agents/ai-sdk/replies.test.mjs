@@ -278,10 +278,10 @@ test('an error of toModelOutput fails the job without its text, and a retry does
 
 test('after a call of a model that no step stores, only a question that was never asked is refused', async () => {
   const texts = ['Pay?', 'Ship?'];
-  const before = async () => {
-    // So 0.7.0 has asked, without storing the terms.
+  const before = async (isReplay) => {
+    // So 0.7.0 has asked, without storing the terms. A replay gets the first answer only from `approve`.
     const key = 'pay 44136fa355b3 1';
-    await currentTurn().job.ask(key, texts[0], { choices: ['Approve', 'Decline'] });
+    await (isReplay ? approve(texts[0]) : currentTurn().job.ask(key, texts[0], { choices: ['Approve', 'Decline'] }));
     await currentTurn().job.ask(`${key} question 2`, texts[1], { choices: ['Approve', 'Decline'] });
   };
   const after = async (asked) => {
@@ -292,7 +292,7 @@ test('after a call of a model that no step stores, only a question that was neve
   const upgrade = async (asked) => {
     const [job, model] = [new FakeJob(''), scriptedModel(calls('pay', {}), says('Done.'))];
     for (const _ of texts) job.answer('pay', 'Approve');
-    const tools = pays(() => (job.asked.length < 2 ? before() : after(asked)));
+    const tools = pays(() => (job.asked.length < 2 ? before(job.asked.length > 0) : after(asked)));
     return [await run({ model, tools }, job), job.asked.length];
   };
 
