@@ -11,7 +11,7 @@ from typing import Literal
 from unittest.mock import patch
 
 import unibus
-from tests.harness import TIMEOUT, BusTest, Test, asynchronous
+from tests.harness import TIMEOUT, BusTest, Test, asynchronous, eventually
 from unibus import sync
 from unibus.testing import FakeCall, FakeJob
 
@@ -112,6 +112,63 @@ class StepsTest(Test):
 
         with patch("unibus._steps.FINISH_SECONDS", 0.01), self.assertLogs("unibus"), self.assertRaises(ZeroDivisionError):
             await FakeJob("").run(handler)
+
+    @asynchronous
+    async def test_success_waits_for_the_step_that_it_has_not_cancelled(self) -> None:
+        async def upload() -> str:
+            await eventually(lambda: logs.output)  # the bound has passed then
+            return "sent"
+
+        async def stubborn() -> None:
+            with contextlib.suppress(asyncio.CancelledError):
+                await asyncio.Event().wait()
+            await asyncio.Event().wait()
+
+        async def handler(job: unibus.IncomingJob) -> None:
+            tasks.append(asyncio.create_task(job.step("upload", upload)))
+            tasks.append(asyncio.create_task(job.step("loser", stubborn)))
+            await job.step("pay", slow)
+            tasks[1].cancel()
+
+        tasks: list[asyncio.Task[object]] = []
+        fake = FakeJob("")
+        with patch("unibus._steps.FINISH_SECONDS", 0.01), self.assertLogs("unibus") as logs:
+            await fake.run(handler)
+        self.assertEqual(fake.steps, {"pay": "paid", "upload": "sent"})
+        self.assertIn("waits for its step 'upload'", logs.output[0])
+
+    def test_handler_gets_no_value_that_another_thread_had_inside_a_skipped_step(self) -> None:
+        def handler(job: sync.IncomingJob, naps_between: bool) -> None:
+            job.step("order", lambda: pool.submit(job.step, "send", lambda: "confirmation").result())
+            if naps_between:
+                job.sleep("nap", 60)
+            receipts.append(job.step("send", lambda: "reminder"))
+            job.sleep("night", 60)
+
+        for naps_between, expected in ("true", []), ("false", ["reminder"]):
+            receipts: list[str] = []
+            with (
+                concurrent.futures.ThreadPoolExecutor() as pool,
+                self.assertLogs("unibus"),
+                self.fails("replay-diverged", "'send' on the handler's thread"),
+            ):
+                FakeJob(naps_between).run_sync(handler, input=bool)
+            self.assertEqual(receipts, expected)
+
+    def test_handler_may_take_over_a_step_that_another_thread_had_beside_its_own(self) -> None:
+        def handler(job: sync.IncomingJob) -> str:
+            if next(is_first, False):
+                job.step("a", lambda: pool.submit(job.step, "b", lambda: "first").result())
+                value = ""
+            else:
+                job.step("a", str)
+                value = job.step("b", lambda: "again")
+            job.sleep("nap", 60)
+            return value
+
+        is_first = iter([True])
+        with concurrent.futures.ThreadPoolExecutor() as pool, patch("unibus.sync._steps._warn_of_other_thread"):
+            self.assertEqual(FakeJob("").run_sync(handler).text, "first")
 
     def test_step_of_another_thread_finishes(self) -> None:
         def pay() -> Line:

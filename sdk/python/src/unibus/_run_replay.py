@@ -7,7 +7,7 @@ import math
 from typing import Protocol
 
 from ._open_operations import OpenOperations
-from ._operations import RunOperation
+from ._operations import RunOperation, stored_name
 from ._run_events import RunEvents
 from ._run_host import RunHost
 from ._run_notes import RunEvent, name_in
@@ -55,6 +55,8 @@ class RunReplay:
         self._overdue: set[int] = set()  # the places of the events for which a hold has waited in vain
         self._has_hurried = False  # a hold has ended although a timer might still have brought its event
         self._follows_independent = False  # no binding step has begun again since an independent one began
+        self._reached = -1  # the furthest noted beginning that the handler's thread has repeated
+        self._waited_at = -1  # how far it had come at its last wait, which need not be noted itself
         self._has_warned = False
         self._is_accepted = any((begin := self._past.beginning(id)) and begin.role == "free" for id in self._past.stuck_at)
 
@@ -66,7 +68,13 @@ class RunReplay:
             self._follows_independent = False
         if operation.is_loose:
             return
-        if not self._events.is_reacting and (gated := self._long_gated_beside(operation)):
+        self._reached = max(self._reached, self._past.place_of_beginning(operation.id))
+        if operation.is_wait and operation.kind != "pause":
+            self._waited_at = self._reached
+        if (during := self._past.step_during(operation.id)) and self._is_later_use(operation, during):
+            earlier = f"another thread has used that name during {name_in(during)!r}"
+            self._diverge(f"begun {operation.name!r} on the handler's thread, but {earlier}: give each use its own name")
+        elif not self._events.is_reacting and (gated := self._long_gated_beside(operation)):
             self._diverge_at(gated)  # as after a time-out that cancels nothing
         elif self._holds_outcome() and not self._past.beginning(operation.id):
             self._check_unprompted(f"begun {operation.stored!r}")
@@ -189,6 +197,11 @@ class RunReplay:
                 if was_held_back and not (operation.task or operation.outcome is not None):
                     self._operations.line_up(operation)
         self._order.change()
+
+    def _is_later_use(self, operation: RunOperation, during: str) -> bool:
+        """Returns false if the handler's thread may only have taken over the work of another, as from a shared list."""
+        following = self._past.beginning(self._past.next_id(stored_name(operation.name, operation.use + 1)))
+        return self._waited_at >= self._past.place_of_beginning(during) or (following is not None and not following.loose)
 
     def _holds_outcome(self) -> bool:
         return self.is_holding and bool(self._operations.deferred or self._operations.head())

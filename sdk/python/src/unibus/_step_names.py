@@ -32,7 +32,8 @@ class StepNames:
         if failed := self._failed.pop(operation.name, None):
             for inner, count in failed.inner.items():
                 self._counts[inner] = count
-        stored = self.next_stored(operation.name)
+        operation.use = self._counts[operation.name] + 1
+        stored = stored_name(operation.name, operation.use)
         operation.stored = stored_name(stored, "pause") if operation.kind == "pause" else stored
         self.holders[operation.name] = operation
 

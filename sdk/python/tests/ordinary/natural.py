@@ -114,6 +114,19 @@ async def same_name_other_argument(job: IncomingJob, world: World) -> None:
     await job.step("receipt", lambda: world.record(job, f"receipt for {way}"))
 
 
+async def same_name_inside_on_thread(job: IncomingJob, world: World) -> None:
+    def order(blocking: sync.IncomingJob) -> None:
+        def send(mail: str) -> None:
+            blocking.step("send", lambda: world.record(job, mail))
+
+        with ThreadPoolExecutor(2) as pool:
+            blocking.step("order", lambda: pool.submit(send, "confirmation").result())
+        blocking.wait_for_signal("go")
+        send("reminder")
+
+    await in_thread(order)(job)
+
+
 async def added_step(job: IncomingJob, world: World, **options: Any) -> None:
     if not world.is_first(job, "run"):
         await _act(job, world, "check", **options)

@@ -163,6 +163,15 @@ final class JavaNaturalHandlers {
         job.step("receipt", () -> world.record(job, "receipt for " + way));
     }
 
+    static void sameNameInsideOnThread(IncomingJob job, World world) throws Exception {
+        job.step(
+                "order",
+                () -> THREADS.submit(() -> job.step("send", () -> world.record(job, "confirmation")))
+                        .get());
+        job.waitForSignal("go");
+        job.step("send", () -> world.record(job, "reminder"));
+    }
+
     private static void checkBeforePacking(IncomingJob job, World world, Steps steps) throws Exception {
         if (!world.isFirst(job, "run")) {
             steps.run("check", () -> world.record(job, "check"));

@@ -60,6 +60,12 @@ final class NaturalExpectations {
             handler("sameNameOtherArgument")
                     .effects("invoice", "receipt for invoice")
                     .but(always(SAME_NAME, EFFECTS)),
+            handler("sameNameInsideOnThread")
+                    .onlyIn(JAVA, PYTHON)
+                    .effects("confirmation", "reminder")
+                    .errorNames("send", "order")
+                    .but(TAKES_BOTH_PATHS)
+                    .but(always(CHANGED_PATH, STUCK)),
             handler("addedStep")
                     .effects("check", "pack", "ship")
                     .errorNames("check", "pack", "independent")

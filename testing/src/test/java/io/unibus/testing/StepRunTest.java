@@ -122,6 +122,34 @@ final class StepRunTest {
                 .hasMessageContaining("'send' runs on another thread");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void handlerGetsNoValueThatAnotherThreadHadInsideASkippedStep(boolean napsBetween) {
+        assertThatThrownBy(() -> fake.run(job -> {
+                    job.step("order", () -> sendOnAnotherThread(job, "send"));
+                    if (napsBetween) {
+                        job.sleep("nap", Duration.ofHours(1));
+                    }
+                    assertThat(job.step("send", () -> "reminder")).isEqualTo("reminder");
+                    job.sleep("night", Duration.ofHours(1));
+                }))
+                .hasMessageContaining("'send' on the handler's thread");
+    }
+
+    @Test
+    void handlerMayTakeOverAStepThatAnotherThreadHadBesideItsOwn() throws Exception {
+        fake.run(job -> {
+            boolean isReplay = runs.get() > 0;
+            job.step("order", () -> sendOnAnotherThread(job, "send"));
+            if (isReplay) {
+                job.step("send", () -> "run " + runs.incrementAndGet());
+            }
+            job.sleep("nap", Duration.ofHours(1));
+        });
+
+        assertThat(runs).hasValue(1);
+    }
+
     @Test
     void stepsOfAnotherThreadWithTheirOwnNamesRunOnce() throws Exception {
         fake.run(job -> {

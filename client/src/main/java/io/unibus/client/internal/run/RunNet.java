@@ -45,6 +45,12 @@ final class RunNet {
     /** The steps of other threads that have been open for longer than they first took, so that timers around them may have fired. */
     private final Set<RunOperation> delayed = new LinkedHashSet<>();
 
+    /** The place of the furthest noted beginning that the handler's thread has repeated. */
+    private int reached = -1;
+
+    /** The place that it had reached at its last wait, which need not be noted itself. */
+    private int waitedAt = -1;
+
     RunNet(RunPast past, OpenOperations open, RunEvents events, RunPace pace) {
         this.past = past;
         this.open = open;
@@ -75,6 +81,9 @@ final class RunNet {
         hasHurriedThread |= operation.isLoose
                 && (past.isStored(operation)
                         || past.is(operation.id, noted -> noted.closing.isPresent() && !noted.isClosedBy(Kind.FAIL)));
+        if (!operation.isLoose) {
+            checkOwnBeginning(operation);
+        }
         boolean isNew = !past.hasBegun(operation.id);
         if (past.binds() && !pace.isReacting() && (isNew || !past.isPaced())) {
             open.all()
@@ -99,6 +108,25 @@ final class RunNet {
                     .ifPresent(step -> diverge("begun '" + operation.stored + "' after '" + step.stored
                             + "' took longer than at first: " + LIMITER_CURE));
         }
+    }
+
+    /** Keeps the outcome of an earlier use from the handler's thread. A skipped step may have had that use on another thread. */
+    private void checkOwnBeginning(RunOperation operation) {
+        past.find(operation.id).ifPresent(noted -> reached = Math.max(reached, noted.from));
+        if (operation.kind.isWait() && operation.kind != RunOperation.Kind.PAUSE) {
+            waitedAt = reached;
+        }
+        past.stepDuring(operation.id)
+                .filter(during -> isLaterUse(operation, during))
+                .ifPresent(during -> diverge("begun '" + operation.name
+                        + "' on the handler's thread, but another thread has used that name during '" + during.name()
+                        + "': give each use its own name"));
+    }
+
+    /** Returns false if the handler's thread may only have taken over the work of another, as in a parallel stream. */
+    private boolean isLaterUse(RunOperation operation, PastOperation during) {
+        String following = past.nextId(StepNames.stored(operation.name, open.countOf(operation.name) + 2));
+        return waitedAt >= during.from || past.is(following, noted -> !noted.beginning.isLoose());
     }
 
     /** Takes an operation that is open, or has just closed. */

@@ -279,6 +279,15 @@ final class RunPast {
         return find(id).map(notes::durationOf).orElse(0L);
     }
 
+    /** Returns a stored step of the handler's thread during which another thread has begun and closed an operation. */
+    Optional<PastOperation> stepDuring(String id) {
+        return find(id).filter(other ->
+                        other.beginning.isLoose() && other.beginning.outer().isEmpty())
+                .flatMap(other -> all().filter(step -> !step.beginning.isLoose() && step.role == Role.BINDS)
+                        .filter(step -> step.from < other.from && other.to < step.to && isStored(step.id))
+                        .findFirst());
+    }
+
     boolean wasNotedAnew(String id) {
         return notes.skipped.contains(id);
     }
