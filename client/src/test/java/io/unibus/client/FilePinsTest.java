@@ -240,6 +240,16 @@ final class FilePinsTest {
     }
 
     @Test
+    void aChainWhoseFirstLineIsDamagedIsStillAmongTheRooms() throws IOException {
+        Files.writeString(file, "?\n");
+        Files.writeString(directory.resolve(room.id + " copy.links"), "");
+
+        assertThat(reopened().rooms()).containsExactly(room.id);
+        assertThatExceptionOfType(StateDirectoryException.class)
+                .isThrownBy(() -> reopened().find(room.id));
+    }
+
+    @Test
     void aFileOfAnotherRoomIsDamage() throws IOException {
         FakeRoom another = FakeRoom.madeBy(owner, random);
         Files.copy(file, directory.resolve(another.id + ".links"));

@@ -8,7 +8,6 @@ import io.unibus.client.RoomRolledBackException;
 import io.unibus.client.StateDirectoryException;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
-import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.ChainPins;
 import io.unibus.client.internal.state.ClientState;
 import io.unibus.client.internal.state.DeletedRooms;
@@ -320,17 +319,13 @@ public final class RoomChains {
         pins.saveLostRemovals(room, lost);
     }
 
-    /** Returns all verified chains without asking the node. A damaged one is logged and left out. */
+    /**
+     * Returns all verified chains without asking the node.
+     *
+     * @throws StateDirectoryException when one is damaged, since a change of all rooms must not leave it out
+     */
     public List<PinnedChain> allKnown() {
-        List<PinnedChain> all = new ArrayList<>();
-        for (LinkContent first : pins.firstLinks()) {
-            try {
-                known(first.room()).ifPresent(all::add);
-            } catch (StateDirectoryException e) {
-                ClientLog.warn("{0}", e.getMessage());
-            }
-        }
-        return all;
+        return pins.rooms().stream().flatMap(room -> known(room).stream()).toList();
     }
 
     /** Returns the stored links from a number on. */

@@ -33,6 +33,9 @@ public interface ChainPins {
     /** Replaces the lost removals of a room. */
     void saveLostRemovals(RoomId room, LostRemovals lost);
 
+    /** Returns the rooms that have a chain, even a damaged one. */
+    List<RoomId> rooms();
+
     /** Returns the first links of all rooms. */
     List<LinkContent> firstLinks();
 

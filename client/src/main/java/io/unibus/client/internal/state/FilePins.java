@@ -68,11 +68,23 @@ public final class FilePins implements ChainPins {
     }
 
     @Override
+    public List<RoomId> rooms() {
+        return chainFiles().stream()
+                .map(file -> file.getFileName().toString().replace(SUFFIX, ""))
+                .filter(name ->
+                        name.chars().allMatch(Character::isLetterOrDigit)) // no copy that a file manager has named
+                .map(RoomId::new)
+                .toList();
+    }
+
+    @Override
     public List<LinkContent> firstLinks() {
+        return chainFiles().stream().flatMap(file -> firstLink(file).stream()).toList();
+    }
+
+    private List<Path> chainFiles() {
         try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(SUFFIX))
-                    .flatMap(file -> firstLink(file).stream())
-                    .toList();
+            return files.filter(file -> file.toString().endsWith(SUFFIX)).toList();
         } catch (IOException e) {
             throw new StateDirectoryException("cannot read the chains of rooms in " + directory + ": " + e, e);
         }

@@ -47,6 +47,11 @@ public final class MemoryPins implements ChainPins {
     }
 
     @Override
+    public synchronized List<RoomId> rooms() {
+        return List.copyOf(links.keySet());
+    }
+
+    @Override
     public synchronized List<LinkContent> firstLinks() {
         return links.values().stream().map(chain -> chain.get(0).content()).toList();
     }

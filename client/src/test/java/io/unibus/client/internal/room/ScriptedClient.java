@@ -134,6 +134,11 @@ final class ScriptedClient {
 
     private final class NoPins implements ChainPins {
         @Override
+        public List<RoomId> rooms() {
+            return List.of();
+        }
+
+        @Override
         public void forget(RoomId room) {}
 
         @Override
