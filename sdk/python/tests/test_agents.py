@@ -578,6 +578,23 @@ class ApprovalTest(FakeTest):
             self.assertEqual((len(job.asked), len(paid)), (2, answers == ["Approve", "Approve"]))
 
     @asynchronous
+    async def test_race_of_approvals_needs_all_of_them(self) -> None:
+        async def refund() -> None:
+            rivals = [asyncio.create_task(approve("Anna?", timeout=60)), asyncio.create_task(approve("Bert?", timeout=600))]
+            tasks.extend(rivals)
+            await next(asyncio.as_completed(rivals))
+            paid.append(480)
+
+        tasks: list[asyncio.Task[object]] = []
+        for answers in ["Approve"], ["Approve", "Decline"], ["Approve", "Approve"]:
+            paid, job = [], FakeJob("Go")
+            for answer in answers:
+                job.answer("refund", answer)
+            await job.run(using(refund))
+            self.assertEqual(len(paid), answers == ["Approve", "Approve"])
+        await asyncio.gather(*tasks, return_exceptions=True)
+
+    @asynchronous
     async def test_thread_without_the_context_of_its_tool_cannot_drop_an_approval(self) -> None:
         def refund() -> None:
             approve("Pay?")

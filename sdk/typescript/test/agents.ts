@@ -454,6 +454,20 @@ test('a replay waits for all approvals side by side', async () => {
   }
 });
 
+test('a race of approvals needs all of them', async () => {
+  for (const answers of [['Approve'], ['Approve', 'Decline'], ['Approve', 'Approve']]) {
+    const job = new FakeJob('');
+    for (const answer of answers) job.answer('pay', answer);
+    let payments = 0;
+    await resultsOf(job, async () => {
+      await Promise.race([approve('Anna?', { timeoutMs: 1000 }), approve('Bert?', { timeoutMs: 9000 })]);
+      return ++payments;
+    });
+
+    assert.equal(payments, answers[1] === 'Approve' ? 1 : 0);
+  }
+});
+
 test('a question of 0.7.0 binds a replay that would not ask', async () => {
   const [queue] = await sharedRoom('agents.upgrade', { queue: true });
   const asked = new Set<string>();
