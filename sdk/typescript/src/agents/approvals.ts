@@ -31,6 +31,7 @@ export class CallQuestions {
   readonly #key: string;
   readonly #step: RunOperation;
   readonly #questions: Question[] = [];
+  readonly #approvals: Promise<JobAnswer>[] = [];
   /** The open questions that no earlier run has asked. */
   #new = 0;
   /** The latest other waits that began side by side. */
@@ -79,13 +80,23 @@ export class CallQuestions {
     if (!known && this.#hasRivals()) this.#refuseRival();
     const question = known ?? this.#add(terms);
     question.isClaimed = true;
-    if (!known) this.#new++;
+    const approval = this.#approval(question, !known, terms, announce);
+    this.#approvals.push(approval);
+    // A replay waits for all questions, so a first run must not act on the winner of a race.
+    for (let awaited = 0; awaited < this.#approvals.length; ) {
+      awaited = (await approval.then(() => Promise.all(this.#approvals))).length;
+    }
+    return await approval;
+  }
+
+  async #approval(question: Question, isNew: boolean, terms: Terms, announce: () => Promise<void>): Promise<JobAnswer> {
+    if (isNew) this.#new++;
     try {
-      if (!known) await this.#store(question);
+      if (isNew) await this.#store(question);
       await announce();
       return question.answer ?? (await this.#await(question.name, terms));
     } finally {
-      if (!known) this.#new--;
+      if (isNew) this.#new--;
     }
   }
 

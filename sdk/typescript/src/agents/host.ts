@@ -12,7 +12,7 @@ export const MAX_MESSAGES_BYTES = 8 << 20;
 export const STRUCTURED_STEP = 'structured answer of the turn';
 
 /** The refusals that each further attempt would get too. */
-const PERMANENT = /^(conversations?-|turn-superseded$|too-large$|right-missing$|not-allowed$|queue-not-upgraded$)/;
+const PERMANENT = /^(conversations?-|turn-superseded$|too-large$|right-missing$|not-allowed$|queue-(not-upgraded|full)$)/;
 const STATES: readonly (ToolCallInfo['state'] | undefined)[] = [undefined, 'begun', 'asking', 'approved', 'failed', 'done'];
 
 export type TurnRequest = {

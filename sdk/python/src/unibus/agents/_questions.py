@@ -9,7 +9,7 @@ from typing import NoReturn
 
 from .. import _wire
 from .._data import JobAnswer
-from .._errors import PermanentError
+from .._errors import JobSleep, PermanentError
 from .._flows import AskedQuestion
 from .._operations import RunOperation
 from ._run import TurnRun
@@ -39,6 +39,7 @@ class CallQuestions:
         self._run = run
         self._key = key
         self._all: list[_Question] = []
+        self._outcomes: list[asyncio.Future[JobAnswer | BaseException | None]] = []
         self._storing = asyncio.Lock()
         self._new = 0  # the open questions that no earlier run has asked
         self._waits: list[RunOperation] = []  # the latest other waits that began side by side
@@ -76,6 +77,24 @@ class CallQuestions:
         return self._find(text, allow) is None
 
     async def ask(self, text: str, allow: tuple[str, ...], timeout: float | None) -> JobAnswer | None:
+        """Gives an approval only once all open questions have one. A replay waits for them all, so no run may act on a race."""
+        own: asyncio.Future[JobAnswer | BaseException | None] = asyncio.get_running_loop().create_future()
+        self._outcomes.append(own)
+        try:
+            answer = await self._ask(text, allow, timeout)
+        except BaseException as error:
+            own.set_result(error)
+            raise
+        own.set_result(answer)
+        for other in () if decline_of(answer) else self._outcomes:
+            outcome = await asyncio.shield(other)
+            if isinstance(outcome, JobSleep):
+                raise outcome
+            if not isinstance(outcome, BaseException) and decline_of(outcome):
+                return outcome
+        return answer
+
+    async def _ask(self, text: str, allow: tuple[str, ...], timeout: float | None) -> JobAnswer | None:
         """Finds an earlier question by its terms, so that an answer counts for no other."""
         if question := self._find(text, allow):
             question.is_taken = True

@@ -11,6 +11,7 @@ import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.client.internal.state.StateLocks;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainFingerprint;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.ChainRules;
@@ -243,8 +244,9 @@ final class FilePinsTest {
     void aChainWhoseFirstLineIsDamagedIsStillAmongTheRooms() throws IOException {
         Files.writeString(file, "?\n");
         Files.writeString(directory.resolve(room.id + " copy.links"), "");
+        Files.writeString(directory.resolve("team-1.links"), "");
 
-        assertThat(reopened().rooms()).containsExactly(room.id);
+        assertThat(reopened().rooms()).containsExactlyInAnyOrder(room.id, new RoomId("team-1"));
         assertThatExceptionOfType(StateDirectoryException.class)
                 .isThrownBy(() -> reopened().find(room.id));
     }

@@ -52,8 +52,11 @@ public final class TextOrInput {
 
     /** Returns whether there is input, or a program that may still write some, that belongs neither to a loop nor to a handler. */
     private static boolean hasOwnInput() {
+        if (isInHandler()) {
+            return false;
+        }
         if (InheritedInput.length() > 0) {
-            return !isInHandler() && !InheritedInput.isPartlyRead();
+            return !InheritedInput.isPartlyRead();
         }
         // In this order, a program that writes and exits meanwhile is not missed.
         return InheritedInput.isOwnPipe() && (InheritedInput.isOutputOfAProgram() || InheritedInput.hasBytes());

@@ -359,6 +359,8 @@ final class FlowCommandsIT {
         assertThat(succeed("value get flows in --json")).contains("\"text\":\"-\"");
         assertThat(inShell("CALL_SERVICE=s run text" + file, "value put flows in"))
                 .doesNotContain("unibus:");
+        assertThat(inShell("echo request | CALL_SERVICE=s \"${words[@]}\" text", "value put flows in"))
+                .doesNotContain("unibus:");
         assertThat(inShell("run alice" + file + "; :", "peers")).doesNotContain("both TEXT and");
         assertThat(inShell("{ run a --empty; run b; }" + file, signal)).containsSubsequence("'a'", "took 8 bytes");
     }

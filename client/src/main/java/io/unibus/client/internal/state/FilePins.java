@@ -72,7 +72,7 @@ public final class FilePins implements ChainPins {
         return chainFiles().stream()
                 .map(file -> file.getFileName().toString().replace(SUFFIX, ""))
                 .filter(name ->
-                        name.chars().allMatch(Character::isLetterOrDigit)) // no copy that a file manager has named
+                        name.matches("[\\w-]{1,64}")) // no copy that a file manager has named
                 .map(RoomId::new)
                 .toList();
     }
