@@ -3,13 +3,13 @@ package io.unibus.client.internal.queue.ledger;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueBatch;
-import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.client.internal.queue.record.WriterId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The rules for the records about running jobs, and for the ends of jobs, within one batch. */
 final class AttemptRules {
@@ -60,6 +60,13 @@ final class AttemptRules {
         if (record instanceof QueueRecord.Spawn spawn) {
             return flows.spawn(job, spawn, id);
         }
+        if (record instanceof QueueRecord.OweUndo) {
+            job.undo = job.undo.equals(JobUndo.NONE) ? JobUndo.at(JobUndo.Stage.OWED) : job.undo;
+            return RecordVerdict.APPLIED;
+        }
+        if (job.isUndoing() ? record instanceof QueueRecord.Done : record instanceof QueueRecord.Undone) {
+            return RecordVerdict.IGNORED;
+        }
         if (record instanceof QueueRecord.Done && !flows.hasSpaceForResultOf(job)) {
             return RecordVerdict.FULL;
         }
@@ -68,8 +75,13 @@ final class AttemptRules {
             finish(job, new RecordRef(id, state.position, done.result().file()));
         } else if (job.isCancelling) {
             cancel(job);
+        } else if (record instanceof QueueRecord.Undone undone) {
+            endUndo(job, undone.hasUndone());
         } else if (record instanceof QueueRecord.Fail fail) {
             job.tolerance = 0;
+            if (fail.addsAttempt() && !fail.isFinal() && !job.terms().team().hasChosenAttempts()) {
+                job.maxAttempts = Math.max(job.maxAttempts, job.attempts + 1);
+            }
             fail(job, fail.code(), fail.text(), fail.isFinal(), fail.due());
         } else if (record instanceof QueueRecord.Release release) {
             release(job, release.due());
@@ -83,7 +95,7 @@ final class AttemptRules {
     }
 
     private RecordVerdict step(LedgerJob job, LedgerJob.Step step) {
-        if (job.step(step.name()).isPresent() || job.steps.size() >= QueueLimits.MAX_STEPS) {
+        if (job.step(step.name()).isPresent() || job.steps.size() >= job.maxSteps()) {
             return RecordVerdict.IGNORED;
         }
         if (!state.space.fits(QueueShares.FOR_STEPS, step.weight(), state.position, charge)) {
@@ -91,6 +103,7 @@ final class AttemptRules {
         }
         state.add(job, step, charge);
         job.hasStepped = true;
+        job.acceptedAt = job.mayDiverge() ? 0 : job.acceptedAt;
         return RecordVerdict.APPLIED;
     }
 
@@ -117,11 +130,50 @@ final class AttemptRules {
         if (state.space.fits(QueueShares.FOR_NOTES, failure.weight())) {
             state.add(job, failure);
         }
-        if (isFinal || job.hasNoAttemptLeft()) {
-            end(job, LedgerJob.Status.FAILED, code).failedTotal++;
-        } else {
+        if (!isFinal && !job.hasNoAttemptLeft()) {
             requeue(job, due);
+        } else if (job.undo.stage() == JobUndo.Stage.OWED) {
+            beginUndo(job, code);
+        } else {
+            end(job, LedgerJob.Status.FAILED, job.isUndoing() ? JobUndo.FAILED : code).failedTotal++;
         }
+    }
+
+    /** Lets a job that no writer holds wait for a worker that undoes its steps, with attempts of their own. */
+    private void beginUndo(LedgerJob job, String cause) {
+        job.undo = new JobUndo(JobUndo.Stage.BEGUN, cause, job.attempts, job.maxAttempts);
+        job.maxAttempts = job.attempts + job.terms().attempts();
+        job.isCancelling = false;
+        state.setWait(job, 0, "");
+        if (job.status == LedgerJob.Status.WAITING) {
+            state.serviceOf(job).wake(job);
+        } else {
+            requeue(job, 0);
+        }
+        cancelChildren(job);
+    }
+
+    /** Ends a job as it would have ended without undos. */
+    private void endUndo(LedgerJob job, boolean hasUndone) {
+        JobUndo undo = job.undo;
+        job.undo = hasUndone ? undo.finished() : JobUndo.NONE;
+        job.attempts = undo.attempts();
+        job.maxAttempts = undo.maxAttempts();
+        if (undo.cause().isEmpty()) {
+            cancel(job);
+        } else {
+            end(job, LedgerJob.Status.FAILED, undo.cause()).failedTotal++;
+        }
+    }
+
+    /** Prepares a forced cancel of a job and its descendants. */
+    void skipUndos(LedgerJob job) {
+        if (job.isUndoing() && job.status == LedgerJob.Status.RUNNING) {
+            job.isCancelling = true;
+        } else {
+            job.undo = JobUndo.at(JobUndo.Stage.SKIPPED);
+        }
+        forOpenChildren(job, this::skipUndos);
     }
 
     private void release(LedgerJob job, long due) {
@@ -145,8 +197,11 @@ final class AttemptRules {
         }
     }
 
-    /** Cancels a waiting job or marks a running one, and so its descendants. */
+    /** Cancels a waiting job or marks a running one, and so its descendants. It leaves a job alone that is undoing. */
     void cancelOrMark(LedgerJob job) {
+        if (job.isUndoing() && !job.isCancelling) {
+            return;
+        }
         if (job.status == LedgerJob.Status.RUNNING) {
             job.isCancelling = true;
             cancelChildren(job);
@@ -156,15 +211,30 @@ final class AttemptRules {
     }
 
     private void cancelChildren(LedgerJob job) {
+        forOpenChildren(job, this::cancelOrMark);
+    }
+
+    private void forOpenChildren(LedgerJob job, Consumer<LedgerJob> action) {
         if (job.flow.openChildren() > 0) {
             for (LedgerChild child : List.copyOf(job.flow.children())) {
-                state.jobOf(child).filter(LedgerJob::isOpen).ifPresent(this::cancelOrMark);
+                state.jobOf(child).filter(LedgerJob::isOpen).ifPresent(action);
             }
         }
     }
 
-    /** Ends a job that no writer holds. */
+    /** Ends a job that has never started. The caller drops it. */
+    void endAsReplaced(LedgerJob job, BinaryId successor) {
+        job.successor = Optional.of(successor);
+        end(job, LedgerJob.Status.CANCELLED, LedgerJob.REPLACED);
+    }
+
+    /** Ends a job that no writer holds, unless it must undo first. */
     private void cancel(LedgerJob job) {
+        if (job.undo.stage() == JobUndo.Stage.OWED) {
+            beginUndo(job, "");
+            return;
+        }
+        job.undo = job.isUndoing() ? JobUndo.at(JobUndo.Stage.SKIPPED) : job.undo;
         end(job, LedgerJob.Status.CANCELLED, CallException.CANCELLED).cancelledTotal++;
         state.drop(job);
     }

@@ -5,7 +5,6 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.protocol.Endpoint;
-import io.unibus.protocol.MemberRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,9 +19,8 @@ final class BatchRules {
     private final LedgerWriter writer;
     private final AttemptRules attempts;
     private final FlowRules flows;
-
+    private final SubmitRules submissions;
     private final RecordRights rights;
-    private boolean isFull;
     private boolean hasSwept;
 
     BatchRules(LedgerState state, QueueBatch batch, MemberRoles members, int charge) {
@@ -35,6 +33,7 @@ final class BatchRules {
         this.writer = state.writer(batch.writer());
         this.flows = new FlowRules(state, batch, charge);
         this.attempts = new AttemptRules(state, batch, members, flows, charge);
+        this.submissions = new SubmitRules(state, batch, members, attempts, charge);
     }
 
     List<RecordVerdict> apply() {
@@ -66,7 +65,7 @@ final class BatchRules {
         if (!rights.permits(record, job -> state.job(job).map(LedgerJob::source), state.schedules)) {
             return RecordVerdict.FORBIDDEN;
         } else if (record instanceof QueueRecord.Submit job) {
-            return submit(job, id);
+            return submissions.submit(job, id);
         } else if (record instanceof QueueRecord.Take take) {
             return take(take);
         } else if (record instanceof QueueRecord.OfAttempt attempt) {
@@ -78,7 +77,7 @@ final class BatchRules {
         } else if (record instanceof QueueRecord.Unschedule unschedule) {
             return unschedule(unschedule.name());
         } else if (record instanceof QueueRecord.Tick tick) {
-            return tick(tick);
+            return submissions.tick(tick);
         } else if (record instanceof QueueRecord.Sweep) {
             return sweep();
         } else if (record instanceof QueueRecord.Signal signal) {
@@ -87,6 +86,8 @@ final class BatchRules {
                     .orElse(RecordVerdict.IGNORED);
         } else if (record instanceof QueueRecord.Value value) {
             return flows.value(value, id);
+        } else if (record instanceof QueueRecord.Pause pause) {
+            return pause(pause);
         }
         throw new IllegalStateException(
                 "the ledger has no rule for " + record.getClass().getSimpleName());
@@ -99,42 +100,8 @@ final class BatchRules {
         return new RecordVerdict(RecordVerdict.Kind.APPLIED, taken);
     }
 
-    private JobSource sourceOf(QueueRecord.Submit job, BinaryId id) {
-        return new JobSource(
-                sender,
-                job.terms(),
-                new RecordRef(id, state.position, job.content().file()));
-    }
-
-    private RecordVerdict submit(QueueRecord.Submit record, BinaryId id) {
-        LedgerJob job = new LedgerJob(id, sourceOf(record, id), "", batch.time());
-        Optional<BinaryId> key = job.key();
-        key.map(state.keys::get).ifPresent(this::dropIfOld);
-        BinaryId earlier = key.map(state.keys::get).orElse(id);
-        if (isKnown(earlier)) {
-            return new RecordVerdict(RecordVerdict.Kind.DUPLICATE, List.of(earlier));
-        }
-        isFull = isFull || !add(job, record.due());
-        return isFull ? RecordVerdict.FULL : new RecordVerdict(RecordVerdict.Kind.APPLIED, List.of(id));
-    }
-
-    private boolean isKnown(BinaryId job) {
-        return state.jobs.containsKey(job) || state.done.containsKey(job);
-    }
-
-    private boolean add(LedgerJob job, long due) {
-        boolean fits = state.space.fits(
-                QueueShares.FOR_JOBS, job.weight(), job.source().record().position(), charge);
-        if (fits) {
-            job.waitFor(due);
-            state.add(job, charge);
-        }
-        return fits;
-    }
-
     private boolean controls(JobSource source) {
-        return source.submitter().equals(sender)
-                || members.roleOf(sender, state.link).equals(Optional.of(MemberRole.OWNER));
+        return source.submitter().equals(sender) || members.manages(sender, source.terms().service(), state.link);
     }
 
     /** Lets any member take over from a former one, as a worker does that stores its predecessor's schedules at its start. */
@@ -147,18 +114,43 @@ final class BatchRules {
         if (!controls(job.source())) {
             return RecordVerdict.DENIED;
         }
-        if (job.isOpen() != (record instanceof QueueRecord.Cancel)
-                || (record instanceof QueueRecord.Retry && job.origin().isPresent())) {
+        if (!canTake(job, record)) {
             return RecordVerdict.IGNORED;
         }
         if (record instanceof QueueRecord.Forget) {
             state.drop(job);
         } else if (record instanceof QueueRecord.Retry) {
             retry(job);
+        } else if (record instanceof QueueRecord.Cancel || record instanceof QueueRecord.ForceCancel) {
+            cancel(job, record instanceof QueueRecord.ForceCancel);
         } else {
-            attempts.cancelOrMark(job);
+            job.acceptedAt = record instanceof QueueRecord.AcceptPath ? job.token : job.acceptedAt;
+            if (job.status == LedgerJob.Status.WAITING) {
+                state.serviceOf(job).wake(job);
+            }
         }
         return RecordVerdict.APPLIED;
+    }
+
+    private static boolean canTake(LedgerJob job, QueueRecord.Control record) {
+        if (record instanceof QueueRecord.Retry) {
+            return !job.isOpen()
+                    && (job.isUndoing() || (job.origin().isEmpty() && !job.undo.hasBegun()));
+        }
+        if (record instanceof QueueRecord.RunNow) {
+            return job.status == LedgerJob.Status.WAITING;
+        }
+        return job.isOpen() != (record instanceof QueueRecord.Forget);
+    }
+
+    private void cancel(LedgerJob job, boolean isForced) {
+        if (state.hasSecondRules && (isForced || !job.isStopping())) {
+            job.cancelledBy = Optional.of(sender);
+        }
+        if (isForced) {
+            attempts.skipUndos(job);
+        }
+        attempts.cancelOrMark(job);
     }
 
     private void retry(LedgerJob job) {
@@ -168,7 +160,9 @@ final class BatchRules {
         job.ended = 0;
         job.code = "";
         state.append(job);
-        flows.reopenChildren(job).forEach(this::retry);
+        if (!job.isUndoing()) {
+            flows.reopenChildren(job).forEach(this::retry);
+        }
     }
 
     private RecordVerdict schedule(QueueRecord.Schedule record, BinaryId id) {
@@ -182,7 +176,7 @@ final class BatchRules {
                 .map(LedgerSchedule::next)
                 .orElse(record.job().due());
         LedgerSchedule schedule =
-                new LedgerSchedule(record.name(), record.cron(), record.zone(), next, sourceOf(record.job(), id));
+                new LedgerSchedule(record.name(), record.cron(), record.zone(), next, submissions.sourceOf(record.job(), id));
         // Nor must it fail on a full queue, which it may be about to drain.
         int share = old.isPresent() ? QueueShares.FOR_STEPS : QueueShares.FOR_JOBS;
         if (!state.space.fits(share, schedule.weight(), state.position, charge)) {
@@ -205,42 +199,33 @@ final class BatchRules {
         return RecordVerdict.APPLIED;
     }
 
-    private RecordVerdict tick(QueueRecord.Tick tick) {
-        LedgerSchedule schedule = state.schedules.get(tick.name());
-        if (schedule == null
-                || !schedule.source().record().id().equals(tick.schedule())
-                || schedule.next() != tick.time()
-                || tick.time() > batch.time()
-                || tick.next() <= tick.time()
-                || isKnown(tick.job())) {
+    private RecordVerdict pause(QueueRecord.Pause record) {
+        boolean isPaused = Optional.ofNullable(state.services.get(record.service()))
+                .flatMap(LedgerService::pause)
+                .isPresent();
+        if (isPaused == record.isPaused()) {
             return RecordVerdict.IGNORED;
         }
-        JobSource source = schedule.source();
-        if (members.rightsOf(source.submitter(), state.link)
-                        .mayCall(source.terms().service())
-                && !add(new LedgerJob(tick.job(), schedule.source(), schedule.name(), tick.time()), 0)) {
+        if (!state.services.containsKey(record.service())
+                && !state.space.fits(QueueShares.FOR_NOTES, LedgerService.WEIGHT)) {
             return RecordVerdict.FULL;
         }
-        state.schedules.put(schedule.name(), schedule.at(tick.next()));
+        state.addService(record.service()).pause =
+                isPaused ? Optional.empty() : Optional.of(new ServicePause(sender, batch.time()));
         return RecordVerdict.APPLIED;
     }
 
     private RecordVerdict sweep() {
         hasSwept = true;
-        List.copyOf(state.jobs.keySet()).forEach(this::dropIfOld);
-        List.copyOf(state.done.keySet()).forEach(this::dropIfOld);
+        long now = batch.time();
+        List.copyOf(state.jobs.keySet()).forEach(job -> state.dropIfOld(job, now));
+        List.copyOf(state.done.keySet()).forEach(job -> state.dropIfOld(job, now));
+        state.services.values().forEach(service -> service.tenants.dropIdle(now));
         int before = state.services.size();
-        state.services.values().removeIf(service -> service.jobs == 0 && isOld(service.idleSince(state.maxAge)));
+        state.services
+                .values()
+                .removeIf(service -> service.isUnused() && state.isOld(service.idleSince(state.maxAge), now));
         state.space.add((state.services.size() - before) * LedgerService.WEIGHT);
         return RecordVerdict.APPLIED;
-    }
-
-    private void dropIfOld(BinaryId id) {
-        state.job(id).filter(job -> !job.isOpen() && isOld(job.ended)).ifPresent(state::drop);
-        state.doneJob(id).filter(job -> isOld(job.ended())).ifPresent(state::drop);
-    }
-
-    private boolean isOld(long ended) {
-        return ended + state.maxAge <= batch.time();
     }
 }

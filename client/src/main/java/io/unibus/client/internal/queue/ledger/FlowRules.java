@@ -45,7 +45,7 @@ final class FlowRules {
             return RecordVerdict.DUPLICATE;
         }
         if (parent.isCancelling
-                || parent.flow.children().size() >= QueueLimits.MAX_CHILDREN
+                || parent.flow.children().size() >= state.maxChildren()
                 || state.lineOf(parent).size() >= QueueLimits.MAX_DEPTH) {
             return RecordVerdict.IGNORED;
         }
@@ -53,7 +53,8 @@ final class FlowRules {
                 entry.origin(),
                 new JobSource(sender, terms, referenceTo(id, record.child().content())),
                 now);
-        if (isFull || !fits(QueueShares.FOR_STEPS, child.weight() + entry.weight() + LedgerService.WEIGHT)) {
+        int others = LedgerService.WEIGHT + LedgerTenant.weightOf(terms.team().tenant());
+        if (isFull || !fits(QueueShares.FOR_STEPS, child.weight() + entry.weight() + others)) {
             isFull = true;
             return RecordVerdict.FULL;
         }
@@ -110,18 +111,23 @@ final class FlowRules {
         state.parentOf(job).ifPresent(parent -> {
             LedgerChild entry =
                     parent.flow.child(job.origin().orElseThrow().name()).orElseThrow();
-            state.put(parent, entry.ended(job.attempts, job.code, job.result), charge);
-            wakeIfDue(parent);
+            if (entry.isOpen()) { // it is not after the retry of a child's undo
+                state.put(parent, entry.ended(job.attempts, job.code, job.result), charge);
+                wakeIfDue(parent);
+            }
         });
     }
 
-    /** Opens the entries of a retried job's failed children, and returns those. It drops the others that are not done. */
+    /**
+     * Opens the entries of a retried job's failed children, and returns the children to retry. It drops the other entries that are not
+     * done. Among those are the children that have begun to undo, since they never go forward again.
+     */
     List<LedgerJob> reopenChildren(LedgerJob parent) {
         List<LedgerJob> failed = new ArrayList<>();
         for (LedgerChild entry : List.copyOf(parent.flow.children())) {
             Optional<LedgerJob> child = state.jobOf(entry).filter(job -> !job.isOpen());
-            if (child.isPresent()) {
-                failed.add(child.get());
+            child.filter(job -> job.undo.stage() != JobUndo.Stage.FINISHED).ifPresent(failed::add);
+            if (child.filter(job -> !job.undo.hasBegun()).isPresent()) {
                 parent.flow.put(entry.reopened());
             } else if (entry.result().isEmpty()) {
                 state.drop(parent, entry);

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Recomputes what the tables of a ledger must agree on. It runs only if assertions are enabled, and changes no state. */
 final class LedgerInvariants {
@@ -63,12 +64,33 @@ final class LedgerInvariants {
         check(state.services.keySet().containsAll(jobs.keySet()), "a job has no service");
         state.services.forEach(
                 (name, service) -> check(service.jobs == jobs.getOrDefault(name, 0), "a service miscounts its jobs"));
+        checkTenants();
         check(state.done.size() <= state.sizes().doneJobs(), "too many done jobs are kept");
         check(state.cuts.size() <= QueueLedger.MAX_CUTS, "too many cuts are kept");
     }
 
+    private void checkTenants() {
+        Map<LedgerTenant, Integer> jobs = new HashMap<>();
+        Map<LedgerTenant, Integer> busy = new HashMap<>();
+        for (LedgerJob job : state.jobs.values()) {
+            LedgerTenant tenant = state.serviceOf(job).tenantOf(job);
+            jobs.merge(tenant, 1, Integer::sum);
+            busy.merge(tenant, job.isBusy ? 1 : 0, Integer::sum);
+        }
+        tenants().forEach(tenant -> {
+            check(tenant.jobs == jobs.getOrDefault(tenant, 0), "a tenant miscounts its jobs");
+            check(tenant.busy == busy.getOrDefault(tenant, 0), "a tenant miscounts its places");
+            check(tenant.jobs > 0 || !tenant.rate.entries.isEmpty(), "an unused tenant is kept");
+        });
+    }
+
+    private Stream<LedgerTenant> tenants() {
+        return state.services.values().stream().flatMap(service -> service.tenants.all().stream());
+    }
+
     private void checkSpace() {
-        long weight = (long) state.services.size() * LedgerService.WEIGHT;
+        long weight = (long) state.services.size() * LedgerService.WEIGHT
+                + tenants().mapToLong(tenant -> LedgerTenant.weightOf(tenant.name)).sum();
         Map<Long, Integer> users = new HashMap<>();
         for (LedgerJob job : state.jobs.values()) {
             weight += job.wholeWeight();
@@ -117,6 +139,11 @@ final class LedgerInvariants {
         check(job.isOpen() || job.status == LedgerJob.Status.FAILED, "a done or cancelled job is kept");
         check(!state.done.containsKey(job.id()), "a job is both done and not done");
         check(!job.isCancelling || job.status == LedgerJob.Status.RUNNING, "only a running job can await its cancel");
+        check(
+                job.isBusy == (job.status == LedgerJob.Status.RUNNING || (job.isOpen() && job.isSuspect())),
+                "a job holds a place without running");
+        check(job.isOpen() || job.undo.stage() != JobUndo.Stage.OWED, "a job has ended before its undos");
+        check(!job.isOpen() || job.undo.stage() != JobUndo.Stage.FINISHED, "an undone job goes forward");
         check(job.attempts <= job.maxAttempts && job.attempts <= job.token, "a job has too many attempts");
         check(job.status != LedgerJob.Status.WAITING || !job.hasNoAttemptLeft(), "a waiting job has no attempt left");
         check(
@@ -125,7 +152,7 @@ final class LedgerInvariants {
         check(
                 job.origin().isEmpty()
                         || !job.isOpen()
-                        || job.isCancelling
+                        || job.isStopping()
                         || state.parentOf(job)
                                 .filter(parent -> parent.isOpen() && !parent.isCancelling)
                                 .isPresent(),

@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.ledger;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
@@ -13,6 +14,9 @@ import java.util.stream.Stream;
 
 /** One job, without its content. Only the ledger changes it. Times are milliseconds since 1970, and empty text means none. */
 public final class LedgerJob {
+    /** The code of a job that has a {@link #successor}. */
+    public static final String REPLACED = "replaced";
+
     /** The states of a job. It has left the ledger in the last two. */
     public enum Status {
         WAITING,
@@ -47,7 +51,7 @@ public final class LedgerJob {
     /** Is made at the first step, since most jobs have none. */
     private Map<String, RecordRef> stepsByName = Map.of();
 
-    /** Rises with each job that is added or retried. Only comparisons of it are part of the state. */
+    /** Rises with each job that is added or retried, except for a successor. Only comparisons of it are part of the state. */
     long order;
 
     Status status = Status.WAITING;
@@ -55,6 +59,20 @@ public final class LedgerJob {
     boolean isReady;
     boolean isCancelling;
     boolean hasStepped;
+
+    /** True if its submitter was a manager, so that its key binds all submitters. */
+    boolean isKeyShared;
+
+    /** True while it holds a place of its tenant. That follows from its status and tolerance. */
+    boolean isBusy;
+
+    JobUndo undo = JobUndo.NONE;
+    Optional<Endpoint> cancelledBy = Optional.empty();
+    Optional<BinaryId> successor = Optional.empty();
+
+    /** The token that it had when a manager accepted its new path; 0 once a later run has stored a step. */
+    long acceptedAt;
+
     int attempts;
     int maxAttempts;
     long token;
@@ -117,6 +135,7 @@ public final class LedgerJob {
     int weight() {
         return 96
                 + QueueSpace.weightOf(terms().key() + terms().group() + schedule + progress)
+                + terms().team().weight()
                 + origin.map(spawn -> 32 + QueueSpace.weightOf(spawn.name())).orElse(0);
     }
 
@@ -129,7 +148,7 @@ public final class LedgerJob {
     }
 
     Optional<BinaryId> key() {
-        return terms().keyOf(source.submitter());
+        return isKeyShared ? terms().sharedKey() : terms().keyOf(source.submitter());
     }
 
     boolean hasNoAttemptLeft() {
@@ -158,6 +177,11 @@ public final class LedgerJob {
 
     public List<Step> steps() {
         return List.copyOf(steps);
+    }
+
+    /** Returns the most steps that it can store. Each of them may need another for its undo. */
+    public int maxSteps() {
+        return isUndoing() ? 2 * QueueLimits.MAX_STEPS : QueueLimits.MAX_STEPS;
     }
 
     public int stepCount() {
@@ -210,6 +234,35 @@ public final class LedgerJob {
 
     public boolean isCancelling() {
         return isCancelling;
+    }
+
+    public JobUndo undo() {
+        return undo;
+    }
+
+    /** Returns whether its attempts only run the undos of its steps. */
+    public boolean isUndoing() {
+        return undo.stage() == JobUndo.Stage.BEGUN;
+    }
+
+    /** Returns whether it will not go forward again, since it is being cancelled or undone. */
+    public boolean isStopping() {
+        return isCancelling || isUndoing();
+    }
+
+    /** Returns the member that has cancelled it. That is empty under the first rules, and if its parent's end has cancelled it. */
+    public Optional<Endpoint> cancelledBy() {
+        return cancelledBy;
+    }
+
+    /** Returns the job that has replaced it. */
+    public Optional<BinaryId> successor() {
+        return successor;
+    }
+
+    /** Returns whether a manager has let its present run take another path than its past. */
+    public boolean mayDiverge() {
+        return acceptedAt > 0 && token > acceptedAt;
     }
 
     public int attempts() {

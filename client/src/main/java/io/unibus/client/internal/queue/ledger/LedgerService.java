@@ -18,56 +18,34 @@ import java.util.function.Function;
 public final class LedgerService {
     static final int WEIGHT = 1_024;
 
-    private static final Comparator<LedgerJob> BY_AGE = Comparator.comparingLong(job -> job.order);
-    private static final Comparator<LedgerJob> BY_DUE_TIME =
-            Comparator.comparingLong(LedgerJob::due).thenComparing(BY_AGE);
-    private static final Comparator<LedgerJob> BY_PRIORITY =
-            Comparator.<LedgerJob>comparingInt(job -> -job.terms().priority()).thenComparing(BY_AGE);
-    private static final Comparator<LedgerJob> BY_TOLERANCE =
-            Comparator.<LedgerJob>comparingInt(job -> -job.tolerance).thenComparing(BY_AGE);
+    static final int RATE_RESOLUTION = 64;
 
-    /** The eligible jobs of one submitter. They are apart, so that a worker never passes the jobs that it does not allow. */
-    private static final class Backlog {
-        final NavigableSet<LedgerJob> delayed = new TreeSet<>(BY_DUE_TIME);
-        final NavigableSet<LedgerJob> ready = new TreeSet<>(BY_PRIORITY);
-        final NavigableSet<LedgerJob> suspects = new TreeSet<>(BY_TOLERANCE);
-
-        NavigableSet<LedgerJob> setOf(LedgerJob job) {
-            if (job.tolerance > 0) {
-                return suspects;
-            }
-            return job.isReady ? ready : delayed;
-        }
-
-        void markReady(long now) {
-            while (!delayed.isEmpty() && delayed.first().due <= now) {
-                LedgerJob job = delayed.first();
-                delayed.remove(job);
-                job.isReady = true;
-                ready.add(job);
-            }
-        }
-    }
-
-    private final Map<Endpoint, Backlog> backlogs = new HashMap<>();
+    private final Map<Endpoint, SubmitterBacklog> backlogs = new HashMap<>();
 
     /** The open jobs of each group. Only the first is eligible. */
     private final Map<String, NavigableSet<LedgerJob>> groups = new HashMap<>();
 
-    final RateWindow rate = new RateWindow();
+    final RateWindow rate = new RateWindow(RATE_RESOLUTION);
+    final ServiceTenants tenants;
+    Optional<ServicePause> pause = Optional.empty();
     int jobs;
     long doneTotal;
     long failedTotal;
     long cancelledTotal;
     long lastEnded;
 
-    /** Adds an open job, which is younger than all others. */
+    LedgerService(QueueSpace space) {
+        this.tenants = new ServiceTenants(space);
+    }
+
+    /** Adds an open job, which is younger than all others of its group. */
     void open(LedgerJob job) {
         String name = job.terms().group();
         boolean isFirst = !groups.containsKey(name);
         if (!name.isEmpty()) {
-            groups.computeIfAbsent(name, first -> new TreeSet<>(BY_AGE)).add(job);
+            groups.computeIfAbsent(name, first -> new TreeSet<>(SubmitterBacklog.BY_AGE)).add(job);
         }
+        tenants.setBusy(job, job.status == LedgerJob.Status.RUNNING);
         if (isFirst) {
             offer(job);
         }
@@ -76,13 +54,14 @@ public final class LedgerService {
     /** Lets takes see an eligible job, if it waits. */
     void offer(LedgerJob job) {
         if (job.status == LedgerJob.Status.WAITING) {
-            backlogOf(job).setOf(job).add(job);
+            tenants.setBusy(job, job.isSuspect());
+            backlogOf(job).add(job, tenants.of(job));
         }
     }
 
     /** Makes a waiting job due at once. */
     void wake(LedgerJob job) {
-        boolean isEligible = backlogOf(job).setOf(job).remove(job);
+        boolean isEligible = withdraw(job);
         job.waitFor(0);
         if (isEligible) {
             offer(job);
@@ -91,8 +70,8 @@ public final class LedgerService {
 
     /** Returns whether a job waits, and no other one of its group is ahead of it. */
     public boolean offers(LedgerJob job) {
-        Backlog backlog = backlogs.get(job.source().submitter());
-        return backlog != null && backlog.setOf(job).contains(job);
+        SubmitterBacklog backlog = backlogs.get(job.source().submitter());
+        return backlog != null && job.status == LedgerJob.Status.WAITING && backlog.contains(job, tenants.of(job));
     }
 
     /** Returns the first job of an open job's group, unless that is the job itself. */
@@ -102,9 +81,14 @@ public final class LedgerService {
                 .filter(first -> !first.equals(job));
     }
 
+    /** Returns the youngest open job of a group. */
+    Optional<LedgerJob> lastOf(String group) {
+        return Optional.ofNullable(groups.get(group)).map(NavigableSet::last);
+    }
+
     /** Returns the time from which on its rate limit lets a take get a job. */
     public long rateOpensAt(QueueRecord.Take take, long now) {
-        return rate.opensAt(take, now);
+        return rate.opensAt(take.rate(), now);
     }
 
     /** Returns whether any start still counts for a rate limit. */
@@ -115,13 +99,14 @@ public final class LedgerService {
     /** Returns the number of jobs that takes see, also those that are not due yet. */
     int offered() {
         return backlogs.values().stream()
-                .mapToInt(backlog -> backlog.delayed.size() + backlog.ready.size() + backlog.suspects.size())
+                .mapToInt(backlog -> backlog.delayed.size() + backlog.ready + backlog.suspects.size())
                 .sum();
     }
 
     /** Removes a job that is about to end, which makes the next one of its group eligible. */
     void close(LedgerJob job) {
-        backlogOf(job).setOf(job).remove(job);
+        withdraw(job);
+        tenants.setBusy(job, false);
         NavigableSet<LedgerJob> group = groups.get(job.terms().group());
         if (group != null) {
             group.remove(job);
@@ -135,15 +120,24 @@ public final class LedgerService {
 
     /** Returns the time from which its age counts once it has no jobs. It stays until its rate entries have ended. */
     long idleSince(long maxAge) {
-        return Math.max(lastEnded, rate.lastEnd() - maxAge);
+        return Math.max(lastEnded, Math.max(rate.lastEnd(), tenants.lastEnd()) - maxAge);
     }
 
-    private Backlog backlogOf(LedgerJob job) {
-        return backlogs.computeIfAbsent(job.source().submitter(), first -> new Backlog());
+    /** Returns whether a sweep may drop it once it is old. */
+    boolean isUnused() {
+        return jobs == 0 && pause.isEmpty();
     }
 
-    private List<Backlog> allowedBy(QueueRecord.Take take) {
-        List<Backlog> allowed = new ArrayList<>();
+    private SubmitterBacklog backlogOf(LedgerJob job) {
+        return backlogs.computeIfAbsent(job.source().submitter(), first -> new SubmitterBacklog());
+    }
+
+    private boolean withdraw(LedgerJob job) {
+        return backlogOf(job).remove(job, tenants.of(job));
+    }
+
+    private List<SubmitterBacklog> allowedBy(QueueRecord.Take take) {
+        List<SubmitterBacklog> allowed = new ArrayList<>();
         backlogs.forEach((submitter, backlog) -> {
             if (take.allows(submitter)) {
                 allowed.add(backlog);
@@ -154,15 +148,21 @@ public final class LedgerService {
 
     /** Gives jobs to a writer, and returns their ids. */
     List<BinaryId> take(QueueRecord.Take take, LedgerWriter writer, long now) {
-        List<Backlog> allowed = allowedBy(take);
-        allowed.forEach(backlog -> backlog.markReady(now));
+        if (pause.isPresent()) {
+            return List.of();
+        }
+        List<SubmitterBacklog> allowed = allowedBy(take);
+        allowed.forEach(backlog -> markReady(backlog, now));
+        tenants.endRests(take.tenants().rate(), now);
+        rate.dropUncounted(take.rate(), now);
         List<BinaryId> taken = new ArrayList<>();
-        for (long left = rate.allowance(take, now); left > 0 && !writer.isReserved(); left--) {
-            LedgerJob job = next(allowed, writer).orElse(null);
+        for (long left = Math.min(take.slots(), rate.allowance(take.rate())); left > 0 && !writer.isReserved(); left--) {
+            LedgerJob job = next(allowed, take, writer).orElse(null);
             if (job == null) {
                 break;
             }
-            backlogOf(job).setOf(job).remove(job);
+            withdraw(job);
+            tenants.start(job, take.tenants().rate(), now);
             job.status = LedgerJob.Status.RUNNING;
             job.worker = Optional.of(writer.id());
             job.hasStepped = false;
@@ -171,53 +171,83 @@ public final class LedgerService {
             writer.hold(job);
             taken.add(job.id());
         }
-        rate.add(take, taken.size(), now);
+        rate.add(take.rate(), taken.size(), now);
         return taken;
     }
 
-    private static Optional<LedgerJob> next(List<Backlog> allowed, LedgerWriter writer) {
-        return first(allowed, backlog -> backlog.suspects, BY_TOLERANCE)
-                .filter(writer::tolerates)
-                .or(() -> first(allowed, backlog -> backlog.ready, BY_PRIORITY));
+    private void markReady(SubmitterBacklog backlog, long now) {
+        while (!backlog.delayed.isEmpty() && backlog.delayed.first().due <= now) {
+            LedgerJob job = backlog.delayed.first();
+            withdraw(job);
+            job.isReady = true;
+            offer(job);
+        }
     }
 
-    private static Optional<LedgerJob> first(
-            List<Backlog> allowed, Function<Backlog, NavigableSet<LedgerJob>> kind, Comparator<LedgerJob> order) {
-        LedgerJob best = null;
-        for (Backlog backlog : allowed) {
-            NavigableSet<LedgerJob> jobs = kind.apply(backlog);
-            if (!jobs.isEmpty() && (best == null || order.compare(jobs.first(), best) < 0)) {
-                best = jobs.first();
+    private static Optional<LedgerJob> next(
+            List<SubmitterBacklog> allowed, QueueRecord.Take take, LedgerWriter writer) {
+        return first(allowed, backlog -> backlog.suspects, SubmitterBacklog.BY_TOLERANCE)
+                .filter(writer::tolerates)
+                .or(() -> first(allowed, backlog -> backlog.lanes, SubmitterBacklog.BY_NEXT_JOB)
+                        .filter(lane -> take.tenants().admit(lane.tenant.busy))
+                        .map(lane -> lane.jobs.first()));
+    }
+
+    private static <T> Optional<T> first(
+            List<SubmitterBacklog> allowed, Function<SubmitterBacklog, NavigableSet<T>> kind, Comparator<T> order) {
+        T best = null;
+        for (SubmitterBacklog backlog : allowed) {
+            NavigableSet<T> items = kind.apply(backlog);
+            if (!items.isEmpty() && (best == null || order.compare(items.first(), best) < 0)) {
+                best = items.first();
             }
         }
         return Optional.ofNullable(best);
     }
 
-    /** Returns the time from which on a take would get a job; {@link Long#MAX_VALUE} if time alone does not bring one. */
+    /** Returns the time from which on a take could get a job; {@link Long#MAX_VALUE} if time alone does not bring one. */
     public long nextStart(QueueRecord.Take take, LedgerWriter writer, long now) {
-        if (writer.isReserved()) {
+        if (writer.isReserved() || pause.isPresent()) {
             return Long.MAX_VALUE;
         }
-        List<Backlog> allowed = allowedBy(take);
-        long due = next(allowed, writer).isPresent()
+        List<SubmitterBacklog> allowed = allowedBy(take);
+        long due = next(allowed, take, writer).isPresent()
                 ? 0
-                : first(allowed, backlog -> backlog.delayed, BY_DUE_TIME)
+                : first(allowed, backlog -> backlog.delayed, SubmitterBacklog.BY_DUE_TIME)
                         .map(LedgerJob::due)
                         .orElse(Long.MAX_VALUE);
-        return Math.max(due, rate.opensAt(take, now));
+        if (due > 0 && readyFor(take) > 0) {
+            due = Math.min(due, tenants.nextEndOfRest(take.tenants().rate(), now));
+        }
+        return Math.max(due, rateOpensAt(take, now));
     }
 
     /** Returns the number of ready jobs that a take allows. */
     public int readyFor(QueueRecord.Take take) {
         return allowedBy(take).stream()
-                .mapToInt(backlog -> backlog.ready.size() + backlog.suspects.size())
+                .mapToInt(backlog -> backlog.ready + backlog.suspects.size())
                 .sum();
     }
 
-    /** Returns the ready jobs of a submitter in the order in which they will be taken. */
+    /** Returns ready jobs of a submitter that will be taken soon: all of its only tenant, or else the first of each. */
     public Iterable<LedgerJob> readyOf(Endpoint submitter) {
-        Backlog backlog = backlogs.get(submitter);
-        return backlog == null ? List.of() : Collections.unmodifiableSet(backlog.ready);
+        SubmitterBacklog backlog = backlogs.get(submitter);
+        if (backlog == null) {
+            return List.of();
+        }
+        if (backlog.lanes.size() == 1) {
+            return Collections.unmodifiableSet(backlog.lanes.first().jobs);
+        }
+        return () -> backlog.lanes.stream().map(lane -> lane.jobs.first()).iterator();
+    }
+
+    /** Returns the tenant of one of its open or failed jobs. */
+    public LedgerTenant tenantOf(LedgerJob job) {
+        return tenants.of(job);
+    }
+
+    public Optional<ServicePause> pause() {
+        return pause;
     }
 
     public long doneTotal() {

@@ -1,8 +1,11 @@
 package io.unibus.client.internal.queue.ledger;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueCut;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.internal.queue.QueueSizes;
 import java.util.ArrayDeque;
@@ -11,6 +14,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -24,6 +28,11 @@ import java.util.stream.Stream;
 
 /** The tables of a ledger, and the changes that keep them consistent. Outside this package it can only be read. */
 public final class LedgerState {
+    /** The milliseconds for which the second rules keep the key of a done job even if keys are short, unless the queue's age is less. */
+    private static final long KEY_HOLD = 86_400_000;
+
+    boolean hasSecondRules;
+
     /** The age that the highest link gives ended jobs. */
     long maxAge;
 
@@ -33,6 +42,9 @@ public final class LedgerState {
     final Map<BinaryId, LedgerJob> jobs = new LinkedHashMap<>();
 
     final Map<BinaryId, DoneJob> done = new LinkedHashMap<>();
+
+    /** The done jobs that are remembered only for their files, oldest first. */
+    private final Set<DoneJob> doneWithoutKey = new LinkedHashSet<>();
 
     /** The ids of jobs by the ids of their keys. */
     final Map<BinaryId, BinaryId> keys = new HashMap<>();
@@ -67,7 +79,7 @@ public final class LedgerState {
     LedgerService addService(String name) {
         return services.computeIfAbsent(name, first -> {
             space.add(LedgerService.WEIGHT);
-            return new LedgerService();
+            return new LedgerService(space);
         });
     }
 
@@ -75,21 +87,26 @@ public final class LedgerState {
         return addService(job.terms().service());
     }
 
-    /** Adds a job without steps and errors, and pins its frame. */
+    /** Adds a job without steps and errors, and pins its frame. It becomes the youngest, unless it has a place already. */
     void add(LedgerJob job, int charge) {
         space.add(job.weight());
         space.pin(job.source().record().position(), charge);
         job.key().ifPresent(key -> keys.put(key, job.id()));
         serviceOf(job).jobs++;
+        serviceOf(job).tenants.enter(job);
         childJobs += job.origin().isPresent() ? 1 : 0;
-        append(job);
+        insert(job, job.order > 0 ? job.order : ++lastOrder);
     }
 
     /** Makes a job the youngest. */
     void append(LedgerJob job) {
         jobs.remove(job.id());
+        insert(job, ++lastOrder);
+    }
+
+    private void insert(LedgerJob job, long order) {
         jobs.put(job.id(), job);
-        job.order = ++lastOrder;
+        job.order = order;
         if (job.isOpen()) {
             serviceOf(job).open(job);
         }
@@ -114,10 +131,49 @@ public final class LedgerState {
 
     void add(DoneJob job) {
         done.put(job.id(), job);
-        job.key().ifPresent(key -> keys.put(key, job.id()));
+        job.key().ifPresentOrElse(key -> keys.put(key, job.id()), () -> doneWithoutKey.add(job));
         if (done.size() > sizes().doneJobs()) {
-            drop(done.values().iterator().next());
+            DoneJob oldest = done.values().iterator().next();
+            boolean isHeld = hasSecondRules && isHeldAt(oldest, job.ended()) && !doneWithoutKey.isEmpty();
+            drop(isHeld ? doneWithoutKey.iterator().next() : oldest);
         }
+    }
+
+    /** Drops old done jobs if keys are short, and returns whether another key fits. Under the first rules, it always does. */
+    boolean makeSpaceForKey(long now) {
+        while (hasSecondRules && keys.size() >= keyLimit()) {
+            Optional<DoneJob> oldest = done.values().stream().findFirst().filter(job -> !isHeldAt(job, now));
+            if (oldest.isEmpty()) {
+                return false;
+            }
+            drop(oldest.get());
+        }
+        return true;
+    }
+
+    /** Returns whether a done job is too young to give up its key for another. */
+    public boolean isHeldAt(DoneJob job, long now) {
+        return job.ended() + Math.min(KEY_HOLD, maxAge) > now;
+    }
+
+    /** Returns the most keys under the second rules. It leaves a sixteenth of the done jobs to those whose results are files. */
+    public long keyLimit() {
+        return sizes().doneJobs() - sizes().doneJobs() / 16;
+    }
+
+    /** Returns the number of keys that open, failed and done jobs hold. */
+    public int keyCount() {
+        return keys.size();
+    }
+
+    /** Drops a failed or done job if it has reached the queue's age. */
+    void dropIfOld(BinaryId id, long now) {
+        job(id).filter(job -> !job.isOpen() && isOld(job.ended, now)).ifPresent(this::drop);
+        doneJob(id).filter(job -> isOld(job.ended(), now)).ifPresent(this::drop);
+    }
+
+    boolean isOld(long ended, long now) {
+        return ended + maxAge <= now;
     }
 
     /** Adds the entry of a child, or replaces one without a result. */
@@ -157,11 +213,12 @@ public final class LedgerState {
         space.unpin(value.record().position());
     }
 
-    /** Removes a job that has ended, and its failed children. */
+    /** Removes a job that has ended, and its failed children. A child whose undo has failed stays, since it needs a retry. */
     void drop(LedgerJob job) {
         jobs.remove(job.id());
         job.key().ifPresent(keys::remove);
         serviceOf(job).jobs--;
+        serviceOf(job).tenants.leave(job);
         childJobs -= job.origin().isPresent() ? 1 : 0;
         space.add(-job.weight());
         space.unpin(job.source().record().position());
@@ -176,7 +233,7 @@ public final class LedgerState {
             job.flow
                     .children()
                     .forEach(
-                            child -> jobOf(child).filter(kept -> !kept.isOpen()).ifPresent(this::drop));
+                            child -> jobOf(child).filter(kept -> !kept.isOpen() && !kept.isUndoing()).ifPresent(this::drop));
         }
     }
 
@@ -188,6 +245,7 @@ public final class LedgerState {
 
     void drop(DoneJob job) {
         done.remove(job.id());
+        doneWithoutKey.remove(job);
         job.key().ifPresent(keys::remove);
     }
 
@@ -213,7 +271,7 @@ public final class LedgerState {
                         jobs.values().stream().filter(job -> !job.isOpen()).mapToLong(LedgerJob::ended),
                         done.values().stream().mapToLong(DoneJob::ended),
                         services.values().stream()
-                                .filter(service -> service.jobs == 0)
+                                .filter(LedgerService::isUnused)
                                 .mapToLong(service -> service.idleSince(maxAge)))
                 .flatMapToLong(ends -> ends)
                 .min();
@@ -227,6 +285,16 @@ public final class LedgerState {
     /** Returns the highest link that a counted batch has named. */
     public long link() {
         return link;
+    }
+
+    /** Returns whether that link has switched on the second rules. */
+    public boolean hasSecondRules() {
+        return hasSecondRules;
+    }
+
+    /** Returns the most entries of children that a job can have. */
+    public int maxChildren() {
+        return hasSecondRules ? QueueLimits.MAX_CHILDREN : QueueLimits.MAX_CHILDREN_OF_FIRST_RULES;
     }
 
     public QueueCut oldestCut() {
@@ -306,6 +374,21 @@ public final class LedgerState {
     /** Returns the id of the open, failed or done job that holds a key. */
     public Optional<BinaryId> jobOfKey(BinaryId key) {
         return Optional.ofNullable(keys.get(key));
+    }
+
+    /** Returns the id of the job whose key would make a submission a duplicate. */
+    public Optional<BinaryId> jobOfKey(JobTerms terms, Endpoint submitter) {
+        return keysThatBind(terms, submitter).stream()
+                .flatMap(key -> jobOfKey(key).stream())
+                .findFirst();
+    }
+
+    List<BinaryId> keysThatBind(JobTerms terms, Endpoint submitter) {
+        if (terms.key().isEmpty()) {
+            return List.of();
+        }
+        BinaryId own = terms.keyOf(submitter).orElseThrow();
+        return hasSecondRules ? List.of(own, terms.sharedKey().orElseThrow()) : List.of(own);
     }
 
     public Map<String, LedgerService> services() {

@@ -76,8 +76,9 @@ public final class QueueLedger {
      * @throws MalformedException when the bytes are no state
      */
     public static QueueLedger decode(HistoryPolicy policy, MemberRoles members, byte[] encoded) {
+        long link = linkOf(encoded);
         LedgerState state =
-                StateDecoder.decode(members.resizedLimits(linkOf(encoded)).orElse(policy), encoded);
+                StateDecoder.decode(members.resizedLimits(link).orElse(policy), members.hasSecondRules(link), encoded);
         state.cuts.add(new QueueCut(state.position, BinaryId.digestOf(encoded)));
         return new QueueLedger(state, members);
     }
@@ -113,6 +114,7 @@ public final class QueueLedger {
         effort += (long) counted.records().size() * RECORD_EFFORT;
         if (counted.link() > state.link) {
             state.link = counted.link();
+            state.hasSecondRules = members.hasSecondRules(state.link);
             members.resizedLimits(state.link).ifPresent(state::resize);
         }
         BatchRules rules = new BatchRules(state, counted, members, charge);

@@ -44,6 +44,11 @@ public final class RecordRights {
             return attempt instanceof QueueRecord.Release
                     || jobs.apply(attempt.job()).stream()
                             .allMatch(job -> serves(job) || (attempt instanceof QueueRecord.Evict && isOwn(job)));
+        } else if (record instanceof QueueRecord.Pause pause) {
+            return rights.mayManage(pause.service());
+        } else if (record instanceof QueueRecord.ForceCancel || record instanceof QueueRecord.AcceptPath) {
+            return jobs.apply(((QueueRecord.Control) record).job()).stream()
+                    .allMatch(job -> rights.mayManage(job.terms().service()));
         } else if (record instanceof QueueRecord.Control control) {
             return !(control instanceof QueueRecord.Retry)
                     || jobs.apply(control.job()).stream().allMatch(this::calls);

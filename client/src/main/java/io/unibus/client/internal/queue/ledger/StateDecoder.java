@@ -33,8 +33,8 @@ final class StateDecoder {
     }
 
     /** @throws MalformedException when the bytes are no state */
-    static LedgerState decode(HistoryPolicy policy, byte[] bytes) {
-        LedgerState state = new StateDecoder(policy, bytes).read();
+    static LedgerState decode(HistoryPolicy policy, boolean hasSecondRules, byte[] bytes) {
+        LedgerState state = new StateDecoder(policy, bytes).read(hasSecondRules);
         require(Arrays.equals(StateEncoder.encode(state), bytes), "it has a repeated, unused or misplaced part");
         return state;
     }
@@ -45,7 +45,8 @@ final class StateDecoder {
         return in.number();
     }
 
-    private LedgerState read() {
+    private LedgerState read(boolean hasSecondRules) {
+        state.hasSecondRules = hasSecondRules;
         state.position = in.number();
         state.link = in.number();
         in.repeat(this::cut);
@@ -60,6 +61,9 @@ final class StateDecoder {
             state.lastVersion = in.number();
             require(state.lastVersion < 1L << 52, "its versions could run out");
             repeatWithinWeight(this::value);
+        }
+        if (hasSecondRules) {
+            state.services.values().forEach(this::pauseAndTenants);
         }
         in.requireEnd();
         state.jobs.values().forEach(this::requireFamily);
@@ -116,9 +120,22 @@ final class StateDecoder {
         service.failedTotal = in.number();
         service.cancelledTotal = in.number();
         service.lastEnded = in.time();
-        for (int left = in.count(RateWindow.MAX_ENTRIES); left > 0; left--) {
-            service.rate.entries.add(new RateWindow.Entry(in.number(), in.count(QueueLimits.MAX_RATE)));
+        service.rate.entries.addAll(entries(LedgerService.RATE_RESOLUTION, QueueLimits.MAX_RATE));
+    }
+
+    private List<RateWindow.Entry> entries(int resolution, int maxCount) {
+        List<RateWindow.Entry> entries = new ArrayList<>();
+        for (int left = in.count(RateWindow.maxEntries(resolution)); left > 0; left--) {
+            entries.add(new RateWindow.Entry(in.number(), in.count(maxCount)));
         }
+        return entries;
+    }
+
+    private void pauseAndTenants(LedgerService service) {
+        service.pause = in.optional(() -> new ServicePause(shared(endpoints, in::endpoint), in.time()));
+        // The restarts of evicted jobs can exceed any rate.
+        repeatWithinWeight(() -> service.tenants.restore(
+                in.text(), in.number(), entries(LedgerTenant.RATE_RESOLUTION, Integer.MAX_VALUE)));
     }
 
     private RecordRef reference() {
@@ -134,8 +151,10 @@ final class StateDecoder {
     }
 
     private JobSource source() {
-        return new JobSource(
+        JobSource source = new JobSource(
                 shared(endpoints, in::endpoint), JobTerms.read(shared(services, in::text), in), reference());
+        require(state.hasSecondRules || !source.terms().needsSecondRules(), "it has terms that its link lacks");
+        return source;
     }
 
     private void schedule() {
@@ -175,6 +194,9 @@ final class StateDecoder {
         job.progress = QueueLimits.requireProgress(in.text());
         job.ended = in.time();
         job.code = job.isOpen() ? in.text() : MessageLimits.requireCode(in.text());
+        if (state.hasSecondRules) {
+            marks(job);
+        }
         state.add(job, chargeOf(source.record()));
         if (job.status == LedgerJob.Status.RUNNING) {
             require(
@@ -194,8 +216,22 @@ final class StateDecoder {
         }
     }
 
+    private void marks(LedgerJob job) {
+        job.isKeyShared = in.flag();
+        job.cancelledBy = in.optional(() -> shared(endpoints, in::endpoint));
+        job.acceptedAt = in.number();
+        job.undo = JobUndo.at(StateEncoder.UNDO_CODES.get(in.count(StateEncoder.UNDO_CODES.size() - 1)));
+        if (job.undo.hasBegun()) {
+            String cause = in.text();
+            job.undo = new JobUndo(
+                    job.undo.stage(), cause.isEmpty() ? cause : MessageLimits.requireCode(cause), in.count(), in.count());
+        }
+    }
+
     private void flow(LedgerJob job) {
-        state.setWait(job, in.count(QueueRecord.Wait.MAX_THRESHOLD), QueueLimits.requireProgress(in.text()));
+        int maxThreshold =
+                state.hasSecondRules ? QueueRecord.Wait.MAX_THRESHOLD : QueueRecord.Wait.MAX_THRESHOLD_OF_FIRST_RULES;
+        state.setWait(job, in.count(maxThreshold), QueueLimits.requireProgress(in.text()));
         repeatWithinWeight(() -> {
             ChildOrigin origin = new ChildOrigin(job.id(), in.text(), in.number());
             LedgerChild child = LedgerChild.open(origin, shared(services, in::text), in.count())
@@ -210,7 +246,7 @@ final class StateDecoder {
             state.add(job, signal, chargeOf(signal.record()));
         });
         require(
-                job.flow.children().size() <= QueueLimits.MAX_CHILDREN
+                job.flow.children().size() <= state.maxChildren()
                         && job.flow.signals().size() <= QueueLimits.MAX_SIGNALS,
                 "a job has too many children or signals");
     }
@@ -221,7 +257,7 @@ final class StateDecoder {
         for (LedgerChild entry : job.flow.children()) {
             require(
                     state.jobOf(entry)
-                            .map(child -> child.isOpen() == entry.isOpen()
+                            .map(child -> (child.isOpen() == entry.isOpen() || (child.isOpen() && child.isUndoing()))
                                     && entry.result().isEmpty())
                             .orElse(!entry.isOpen()),
                     "a child differs from its entry");

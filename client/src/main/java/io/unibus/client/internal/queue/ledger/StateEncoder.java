@@ -14,6 +14,8 @@ final class StateEncoder {
     static final List<LedgerJob.Status> STATUS_CODES =
             List.of(LedgerJob.Status.WAITING, LedgerJob.Status.RUNNING, LedgerJob.Status.FAILED);
 
+    static final List<JobUndo.Stage> UNDO_CODES = List.of(JobUndo.Stage.values());
+
     /** Added to the code of a job that has a parent or a flow. All others are encoded as in a queue without flows. */
     static final int WITH_FLOW = 3;
 
@@ -21,10 +23,14 @@ final class StateEncoder {
     private final Map<Endpoint, Integer> endpoints = new HashMap<>();
     private final Map<String, Integer> services = new HashMap<>();
 
-    private StateEncoder() {}
+    private final boolean hasSecondRules;
+
+    private StateEncoder(boolean hasSecondRules) {
+        this.hasSecondRules = hasSecondRules;
+    }
 
     static byte[] encode(LedgerState state) {
-        return new StateEncoder().write(state);
+        return new StateEncoder(state.hasSecondRules).write(state);
     }
 
     private byte[] write(LedgerState state) {
@@ -35,12 +41,31 @@ final class StateEncoder {
                 .list(state.services.entrySet(), service -> service(service.getKey(), service.getValue()))
                 .list(state.space.positions(), position -> out.number(position).number(state.space.chargeOf(position)))
                 .list(state.schedules.values(), this::schedule)
-                .list(state.jobs.values(), this::job)
+                .list(
+ state.jobs.values().stream().sorted(SubmitterBacklog.BY_AGE).toList(), this::job)
                 .list(state.done.values(), this::doneJob);
-        if (state.lastVersion > 0) {
+        if (state.lastVersion > 0 || hasSecondRules) {
             out.number(state.lastVersion).list(state.values.values(), this::value);
         }
+        if (hasSecondRules) {
+            state.services.values().forEach(this::pauseAndTenants);
+        }
         return out.toBytes();
+    }
+
+    private void pauseAndTenants(LedgerService service) {
+        out.optional(service.pause, pause -> {
+            shared(endpoints, pause.member(), out::endpoint);
+            out.number(pause.since());
+        });
+        out.list(service.tenants.all(), tenant -> {
+            out.text(tenant.name).number(tenant.restsUntil);
+            entries(tenant.rate);
+        });
+    }
+
+    private void entries(RateWindow rate) {
+        out.list(rate.entries, entry -> out.number(entry.end()).number(entry.count()));
     }
 
     private <T> void shared(Map<T, Integer> ranks, T value, Consumer<T> writer) {
@@ -70,7 +95,7 @@ final class StateEncoder {
                 .number(service.failedTotal)
                 .number(service.cancelledTotal)
                 .number(service.lastEnded);
-        out.list(service.rate.entries, entry -> out.number(entry.end()).number(entry.count()));
+        entries(service.rate);
     }
 
     private void reference(RecordRef record) {
@@ -109,6 +134,9 @@ final class StateEncoder {
                 .text(job.progress)
                 .number(job.ended)
                 .text(job.code);
+        if (hasSecondRules) {
+            marks(job);
+        }
         out.list(job.steps, step -> {
             out.text(step.name());
             reference(step.value());
@@ -124,6 +152,16 @@ final class StateEncoder {
                     .text(job.flow.label)
                     .list(job.flow.children(), this::child)
                     .list(job.flow.signals(), this::signal);
+        }
+    }
+
+    private void marks(LedgerJob job) {
+        out.flag(job.isKeyShared)
+                .optional(job.cancelledBy, member -> shared(endpoints, member, out::endpoint))
+                .number(job.acceptedAt)
+                .number(UNDO_CODES.indexOf(job.undo.stage()));
+        if (job.undo.hasBegun()) {
+            out.text(job.undo.cause()).number(job.undo.attempts()).number(job.undo.maxAttempts());
         }
     }
 

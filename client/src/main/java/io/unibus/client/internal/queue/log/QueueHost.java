@@ -87,6 +87,18 @@ public interface QueueHost {
         }
     }
 
+    /** Returns whether the queue has the second rules of the ledger, as far as this client knows. */
+    default boolean hasSecondRules() {
+        return false;
+    }
+
+    /** Throws {@code queue-not-upgraded}, unless the queue has the second rules or a node shows that it has just got them. */
+    default void requireSecondRules(String what) {
+        if (!hasSecondRules()) {
+            throw QueueLimits.needsUpgrade(epochs().sealingState().subject(), what);
+        }
+    }
+
     /** Returns the limits in the newest link, which the next batch names. A replay must judge by those of its ledger instead. */
     default HistoryPolicy policy() {
         return epochs().sealingState().policy().history().orElseThrow();

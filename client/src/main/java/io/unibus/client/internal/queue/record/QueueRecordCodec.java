@@ -17,14 +17,11 @@ public final class QueueRecordCodec {
         if (record instanceof QueueRecord.Submit job) {
             writeJob(out.number(1), job);
         } else if (record instanceof QueueRecord.Take take) {
-            out.number(2).text(take.service()).number(take.slots());
-            out.list(new TreeSet<>(take.allowed()), out::endpoint)
-                    .number(take.starts())
-                    .number(take.period());
+            writeTake(out, take);
         } else if (record instanceof QueueRecord.Done done) {
             done.result().write(begin(out, 3, done));
         } else if (record instanceof QueueRecord.Fail fail) {
-            begin(out, 4, fail)
+            begin(out, fail.addsAttempt() ? 21 : 4, fail)
                     .text(fail.code())
                     .text(fail.text())
                     .flag(fail.isFinal())
@@ -66,8 +63,34 @@ public final class QueueRecordCodec {
                     .text(value.name())
                     .optional(value.expected(), out::number)
                     .optional(value.content(), content -> content.write(out));
+        } else if (record instanceof QueueRecord.RunNow now) {
+            out.number(22).id(now.job());
+        } else if (record instanceof QueueRecord.Pause pause) {
+            out.number(23).text(pause.service()).flag(pause.isPaused());
+        } else if (record instanceof QueueRecord.AcceptPath accept) {
+            out.number(24).id(accept.job());
+        } else if (record instanceof QueueRecord.OweUndo owed) {
+            begin(out, 25, owed);
+        } else if (record instanceof QueueRecord.Undone undone) {
+            begin(out, 26, undone).flag(undone.hasUndone());
+        } else if (record instanceof QueueRecord.ForceCancel cancel) {
+            out.number(27).id(cancel.job());
         }
         return out.toBytes();
+    }
+
+    private static void writeTake(BinaryOutput out, QueueRecord.Take take) {
+        if (take.needsSecondRules()) {
+            StartLimit rate = take.tenants().rate();
+            out.number(20).number(take.tenants().places()).number(rate.starts()).number(rate.period());
+        } else {
+            out.number(2);
+        }
+        out.text(take.service())
+                .number(take.slots())
+                .list(new TreeSet<>(take.allowed()), out::endpoint)
+                .number(take.starts())
+                .number(take.period());
     }
 
     private static BinaryOutput begin(BinaryOutput out, int type, QueueRecord.OfAttempt record) {
@@ -86,15 +109,9 @@ public final class QueueRecordCodec {
     static QueueRecord read(BinaryInput in) {
         return switch (in.count()) {
             case 1 -> readJob(in);
-            case 2 ->
-                new QueueRecord.Take(
-                        in.text(),
-                        in.count(),
-                        Set.copyOf(in.list(in::endpoint)),
-                        in.count(QueueLimits.MAX_RATE),
-                        in.number());
+            case 2 -> readTake(TenantLimits.NONE, in);
             case 3 -> new QueueRecord.Done(in.id(), in.number(), QueueContent.read(in));
-            case 4 -> new QueueRecord.Fail(in.id(), in.number(), in.text(), in.text(), in.flag(), in.time());
+            case 4 -> readFail(in, /* addsAttempt= */ false);
             case 5 -> new QueueRecord.Release(in.id(), in.number(), in.time());
             case 6 -> new QueueRecord.Evict(in.id(), in.number(), in.number());
             case 7 -> new QueueRecord.Step(in.id(), in.number(), in.text(), QueueContent.read(in));
@@ -113,8 +130,38 @@ public final class QueueRecordCodec {
                         in.id(), in.number(), in.time(), in.count(QueueRecord.Wait.MAX_THRESHOLD), in.text());
             case 19 ->
                 new QueueRecord.Value(in.text(), in.optional(in::number), in.optional(() -> QueueContent.read(in)));
+            case 20 -> readTake(readTenantLimits(in), in);
+            case 21 -> readFail(in, /* addsAttempt= */ true);
+            case 22 -> new QueueRecord.RunNow(in.id());
+            case 23 -> new QueueRecord.Pause(in.text(), in.flag());
+            case 24 -> new QueueRecord.AcceptPath(in.id());
+            case 25 -> new QueueRecord.OweUndo(in.id(), in.number());
+            case 26 -> new QueueRecord.Undone(in.id(), in.number(), in.flag());
+            case 27 -> new QueueRecord.ForceCancel(in.id());
             default -> throw BinaryInput.malformed("it has an unknown type");
         };
+    }
+
+    private static TenantLimits readTenantLimits(BinaryInput in) {
+        TenantLimits limits = new TenantLimits(in.count(), new StartLimit(in.count(QueueLimits.MAX_RATE), in.number()));
+        if (limits.equals(TenantLimits.NONE)) { // it would count under the first rules, whose readers have always skipped this form
+            throw BinaryInput.malformed("its limits of tenants are empty");
+        }
+        return limits;
+    }
+
+    private static QueueRecord.Take readTake(TenantLimits tenants, BinaryInput in) {
+        return new QueueRecord.Take(
+                in.text(),
+                in.count(),
+                Set.copyOf(in.list(in::endpoint)),
+                in.count(QueueLimits.MAX_RATE),
+                in.number(),
+                tenants);
+    }
+
+    private static QueueRecord.Fail readFail(BinaryInput in, boolean addsAttempt) {
+        return new QueueRecord.Fail(in.id(), in.number(), in.text(), in.text(), in.flag(), in.time(), addsAttempt);
     }
 
     private static QueueRecord.Submit readJob(BinaryInput in) {
