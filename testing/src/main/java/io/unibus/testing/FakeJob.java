@@ -5,11 +5,13 @@ import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.run.RunAdvice;
 import io.unibus.client.internal.run.RunSteps;
 import io.unibus.client.internal.run.StepValue;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
+import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobAnswer;
 import io.unibus.client.job.JobContent;
@@ -32,6 +34,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +63,8 @@ public final class FakeJob implements IncomingJob {
     private final int depth;
     private String id = randomId();
     private JobRequest options = JobRequest.to("test");
+    private TeamTerms team = TeamTerms.NONE;
+    private Optional<Instant> tick = Optional.empty();
     private int attempt = 1;
     private Endpoint submitter;
     private MemberName submitterName = MemberName.of("alice");
@@ -154,6 +159,41 @@ public final class FakeJob implements IncomingJob {
     public FakeJob header(String name, String value) {
         options = options.header(name, value);
         return this;
+    }
+
+    /** Sets the tenant, which its children inherit. */
+    public FakeJob tenant(String tenant) {
+        team = new TeamTerms(tenant, team.tags(), IfBusy.WAIT, 0, false);
+        return this;
+    }
+
+    @Override
+    public Optional<String> tenant() {
+        return Optional.of(team.tenant()).filter(name -> !name.isEmpty());
+    }
+
+    /** Sets a tag, which its children inherit. */
+    public FakeJob tag(String name, String value) {
+        Map<String, String> tags = new java.util.HashMap<>(team.tags());
+        tags.put(name, value);
+        team = new TeamTerms(team.tenant(), tags, IfBusy.WAIT, 0, false);
+        return this;
+    }
+
+    @Override
+    public Map<String, String> tags() {
+        return team.tags();
+    }
+
+    /** Sets the time for which a schedule has made the job. */
+    public FakeJob tick(Instant time) {
+        tick = Optional.of(time);
+        return this;
+    }
+
+    @Override
+    public Optional<Instant> tick() {
+        return tick;
     }
 
     /** Sets the text that an earlier attempt has stored for a step. */

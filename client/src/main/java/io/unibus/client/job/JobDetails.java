@@ -22,6 +22,17 @@ public interface JobDetails {
      */
     record ChildInfo(String name, String id, JobPhase phase, Optional<String> error) {}
 
+    /**
+     * The numbers of a job's children.
+     *
+     * @param failed includes those that were cancelled
+     */
+    record ChildCounts(int open, int done, int failed) {
+        public int total() {
+            return open + done + failed;
+        }
+    }
+
     /** A signal that is stored in the job, whether or not its handler accepts that sender. */
     record SignalInfo(String name, Endpoint sender, Optional<MemberName> senderName) {}
 
@@ -64,8 +75,14 @@ public interface JobDetails {
     /** Returns the id of the job that has spawned it. */
     Optional<String> parent();
 
-    /** Returns its children, in the order in which they were spawned. */
+    /**
+     * Returns up to 1,000 of its children, in the order in which they were spawned. If it has more, failed ones get a place first, and
+     * then open ones.
+     */
     List<ChildInfo> children();
+
+    /** Returns how far all its children are. */
+    ChildCounts childCounts();
 
     /** Returns its signals, oldest first. */
     List<SignalInfo> signals();

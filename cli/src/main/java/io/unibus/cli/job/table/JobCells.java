@@ -3,7 +3,6 @@ package io.unibus.cli.job.table;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
-import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobSchedule;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.Endpoint;
@@ -60,10 +59,8 @@ public final class JobCells {
 
     /** Returns how many of a job's children are done, and how many it has. */
     public static String children(JobDetails job) {
-        long done = job.children().stream()
-                .filter(child -> child.phase() == JobPhase.DONE)
-                .count();
-        return job.children().isEmpty() ? "-" : done + "/" + job.children().size();
+        JobDetails.ChildCounts counts = job.childCounts();
+        return counts.total() == 0 ? "-" : counts.done() + "/" + counts.total();
     }
 
     public static String attempts(JobInfo job) {

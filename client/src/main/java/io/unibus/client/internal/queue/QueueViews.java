@@ -14,6 +14,7 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueMembers;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.internal.queue.worker.ChildSummary;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
@@ -48,6 +49,7 @@ final class QueueViews {
             List<JobDetails.AttemptError> errors,
             Optional<String> parent,
             List<JobDetails.ChildInfo> children,
+            JobDetails.ChildCounts childCounts,
             List<JobDetails.SignalInfo> signals,
             Optional<JobDetails.WaitReason> waitsFor,
             Optional<String> awaitedSignal,
@@ -168,6 +170,7 @@ final class QueueViews {
                         .toList(),
                 job.origin().map(origin -> origin.parent().toString()),
                 childrenOf(job),
+                ChildSummary.countsOf(job),
                 job.flow().signals().stream()
                         .map(one -> new JobDetails.SignalInfo(one.name(), one.sender(), members.nameOf(one.sender())))
                         .toList(),
@@ -185,7 +188,7 @@ final class QueueViews {
 
     private List<JobDetails.ChildInfo> childrenOf(LedgerJob job) {
         synchronized (live) {
-            return job.flow().children().stream()
+            return ChildSummary.listedOf(job).stream()
                     .map(child -> new JobDetails.ChildInfo(
                             child.name(), child.id().toString(), phaseOfChild(child), ifAny(child.code())))
                     .toList();

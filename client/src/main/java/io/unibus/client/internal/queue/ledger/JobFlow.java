@@ -13,6 +13,7 @@ public final class JobFlow {
     private Map<String, LedgerChild> children = Map.of();
     private List<LedgerSignal> signals = List.of();
     private int openChildren;
+    private int doneChildren;
 
     /** The arrivals that end its wait; 0 if it has none. */
     int threshold;
@@ -24,6 +25,7 @@ public final class JobFlow {
         children = children.isEmpty() ? new LinkedHashMap<>() : children;
         LedgerChild old = children.put(child.name(), child);
         openChildren += (child.isOpen() ? 1 : 0) - (old != null && old.isOpen() ? 1 : 0);
+        doneChildren += (child.result().isPresent() ? 1 : 0) - (old != null && old.result().isPresent() ? 1 : 0);
     }
 
     void remove(LedgerChild child) {
@@ -65,6 +67,10 @@ public final class JobFlow {
 
     public int openChildren() {
         return openChildren;
+    }
+
+    public int doneChildren() {
+        return doneChildren;
     }
 
     public Optional<LedgerChild> child(String name) {

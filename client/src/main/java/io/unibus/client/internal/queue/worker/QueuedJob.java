@@ -34,6 +34,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -192,6 +193,21 @@ final class QueuedJob
     @Override
     public Optional<MemberName> submitterName() {
         return log.members().nameOf(submitter());
+    }
+
+    @Override
+    public Optional<String> tenant() {
+        return Optional.of(job.terms().team().tenant()).filter(name -> !name.isEmpty());
+    }
+
+    @Override
+    public Map<String, String> tags() {
+        return job.terms().team().tags();
+    }
+
+    @Override
+    public Optional<Instant> tick() {
+        return job.schedule().isEmpty() ? Optional.empty() : Optional.of(Instant.ofEpochMilli(job.submitted()));
     }
 
     @Override
