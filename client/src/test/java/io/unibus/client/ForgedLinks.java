@@ -39,7 +39,8 @@ final class ForgedLinks {
                 Optional.empty(),
                 Optional.empty(),
                 before.rights(),
-                before.link().content().isResized());
+                before.link().content().isResized(),
+                before.link().content().rules());
         return RoomLink.sign(content, signer::sign);
     }
 
@@ -68,7 +69,8 @@ final class ForgedLinks {
                         content.nonce(),
                         content.previousKey(),
                         content.rights(),
-                        content.isResized()),
+                        content.isResized(),
+                        content.rules()),
                 author::sign);
     }
 

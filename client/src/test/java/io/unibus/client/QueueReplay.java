@@ -70,6 +70,11 @@ final class QueueReplay implements MemberRoles {
     }
 
     @Override
+    public boolean hasSecondRules(long link) {
+        return room.control().link((int) link).content().hasSecondRules();
+    }
+
+    @Override
     public Optional<HistoryPolicy> resizedLimits(long link) {
         return Optional.of(room.control().link((int) link).content())
                 .filter(LinkContent::isResized)

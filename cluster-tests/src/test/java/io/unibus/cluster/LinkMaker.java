@@ -114,7 +114,8 @@ final class LinkMaker {
                 Optional.empty(),
                 Optional.empty(),
                 before.rights(),
-                before.link().content().isResized());
+                before.link().content().isResized(),
+                before.link().content().rules());
         return RoomChange.of(RoomLink.sign(content, author::sign), keys);
     }
 

@@ -106,7 +106,8 @@ public final class LinkFixtures {
                                 : Optional.of(CreationNonce.of(new byte[CreationNonce.BYTES])),
                         Optional.empty(),
                         Optional.empty(),
-                        isResized),
+                        isResized,
+                        LinkContent.FIRST_RULES),
                 LinkFixtures::sign);
     }
 

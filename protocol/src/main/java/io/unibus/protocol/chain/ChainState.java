@@ -98,6 +98,11 @@ public final class ChainState {
         return link.content().rights();
     }
 
+    /** Returns whether the room is a queue with the second rules. */
+    public boolean hasSecondRules() {
+        return link.content().hasSecondRules();
+    }
+
     /** Returns the rights of a member. */
     public MemberRights rightsOf(Endpoint member) {
         return rights().orElse(RightsTable.UNLIMITED).of(member);

@@ -86,10 +86,11 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
         requireDigest(content, members);
         requireRightsFit(content, members);
         requireRightsFollow(before, content, rekeys);
+        requireRulesFollow(before.link().content().rules(), content.rules(), rekeys);
         return new ChainTransition(members, rekeys ? keysOf(members) : added(content));
     }
 
-    /** Returns whether the next link is of version 3 if it has this policy. */
+    /** Returns whether the next link is marked as resized if it has this policy. */
     static boolean isResizedWith(ChainState before, RoomPolicy policy) {
         return before.link().content().isResized()
                 || (before.policy().history().isPresent() && !policy.equals(before.policy()));
@@ -108,7 +109,7 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
         require(
                 content.isResized() == isResizedWith(before, next),
                 LinkRefusal.POLICY_CHANGED,
-                "The link that first changes the limits is of version 3, like all after it and none before it.");
+                "The link that first changes the limits is marked as resized, like all after it and none before it.");
         require(
                 next.equals(old) || !content.epoch().equals(before.epoch()),
                 LinkRefusal.POLICY_CHANGED,
@@ -273,6 +274,12 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
                                 .equals(content.rights().get().without(content.actions())),
                 LinkRefusal.RIGHTS_WRONG,
                 "The rights of those who stay change only with the key.");
+    }
+
+    /** Refuses other rules unless they are higher and come with a new epoch, which only an owner can begin. */
+    private static void requireRulesFollow(int before, int after, boolean rekeys) throws RuleBrokenException {
+        require(after >= before, LinkRefusal.RULES_WRONG, "A queue never goes back to earlier rules.");
+        require(after == before || rekeys, LinkRefusal.RULES_WRONG, "The rules change only with a new epoch.");
     }
 
     private static Set<Endpoint> keysOf(SortedMap<Endpoint, ChainMember> members) {

@@ -58,7 +58,9 @@ public enum LinkRefusal {
     /** The signature is not the author's. */
     SIGNATURE_WRONG,
     /** The table of rights does not fit the members, or may not change so. */
-    RIGHTS_WRONG;
+    RIGHTS_WRONG,
+    /** The number of a queue's rules falls, or rises without a new epoch. */
+    RULES_WRONG;
 
     /** Returns the stable word, such as {@code author-not-owner}. */
     @Override

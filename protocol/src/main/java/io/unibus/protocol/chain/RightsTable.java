@@ -41,6 +41,11 @@ public record RightsTable(MemberRights byDefault, Map<Endpoint, MemberRights> en
         return new RightsTable(byDefault, changed);
     }
 
+    /** Returns whether any of its sets has a word for {@code manage}, which only a link of version 4 can hold. */
+    boolean namesManage() {
+        return byDefault.namesManage() || entries.values().stream().anyMatch(MemberRights::namesManage);
+    }
+
     /** Returns this table without those who are no members, and with all rights for owners. */
     RightsTable fittedTo(Map<Endpoint, ChainMember> members) {
         Map<Endpoint, MemberRights> fitted = new HashMap<>(entries);

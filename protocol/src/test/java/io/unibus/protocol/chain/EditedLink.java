@@ -31,6 +31,7 @@ final class EditedLink {
     Optional<SealedKey> previousKey;
     Optional<RightsTable> rights;
     boolean isResized;
+    int rules;
 
     EditedLink(RoomLink link) {
         LinkContent content = link.content();
@@ -50,6 +51,7 @@ final class EditedLink {
         previousKey = content.previousKey();
         rights = content.rights();
         isResized = content.isResized();
+        rules = content.rules();
     }
 
     /** Returns a link after a state, without any changes yet. */
@@ -107,7 +109,8 @@ final class EditedLink {
                 nonce,
                 previousKey,
                 rights,
-                isResized);
+                isResized,
+                rules);
     }
 
     RoomLink signedBy(EndpointSigner signer) {

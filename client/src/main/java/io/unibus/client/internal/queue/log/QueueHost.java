@@ -18,6 +18,7 @@ import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.frame.FrameMessage;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** The room around a queue. Thread-safe. */
 public interface QueueHost {
@@ -77,24 +78,26 @@ public interface QueueHost {
 
     /** Throws {@code queue-not-upgraded}, unless the queue is upgraded or a node shows that it has just been. */
     default void requireFlows(String what) {
-        if (!hasFlows()) {
-            epochs().fetchLink(
-                            epochs().sealingState().head().number() + 1,
-                            runtime().nanoTime());
-        }
-        if (!hasFlows()) {
-            throw QueueLimits.needsUpgrade(epochs().sealingState().subject(), what);
-        }
+        requireUpgraded(this::hasFlows, what);
     }
 
     /** Returns whether the queue has the second rules of the ledger, as far as this client knows. */
     default boolean hasSecondRules() {
-        return false;
+        return epochs().sealingState().hasSecondRules();
     }
 
     /** Throws {@code queue-not-upgraded}, unless the queue has the second rules or a node shows that it has just got them. */
     default void requireSecondRules(String what) {
-        if (!hasSecondRules()) {
+        requireUpgraded(this::hasSecondRules, what);
+    }
+
+    private void requireUpgraded(BooleanSupplier isUpgraded, String what) {
+        if (!isUpgraded.getAsBoolean()) {
+            epochs().fetchLink(
+                            epochs().sealingState().head().number() + 1,
+                            runtime().nanoTime());
+        }
+        if (!isUpgraded.getAsBoolean()) {
             throw QueueLimits.needsUpgrade(epochs().sealingState().subject(), what);
         }
     }

@@ -39,6 +39,9 @@ public final class QueueMembers implements MemberRoles {
     private long upgradeLink = Long.MAX_VALUE;
 
     @GuardedBy("this")
+    private long secondRulesLink = Long.MAX_VALUE;
+
+    @GuardedBy("this")
     private long lastLink;
 
     QueueMembers(RoomEpochs epochs) {
@@ -75,6 +78,9 @@ public final class QueueMembers implements MemberRoles {
                 rights.append(link);
                 upgradeLink = Math.min(upgradeLink, lastLink);
             }
+            if (link.content().hasSecondRules()) {
+                secondRulesLink = Math.min(secondRulesLink, lastLink);
+            }
             for (LinkAction action : link.content().actions()) {
                 changes.computeIfAbsent(action.endpoint(), first -> new TreeMap<>())
                         .put(lastLink, action);
@@ -105,6 +111,11 @@ public final class QueueMembers implements MemberRoles {
     @Override
     public synchronized boolean hasFlows(long link) {
         return link >= upgradeLink;
+    }
+
+    @Override
+    public synchronized boolean hasSecondRules(long link) {
+        return link >= secondRulesLink;
     }
 
     @Override
