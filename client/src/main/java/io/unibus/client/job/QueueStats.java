@@ -32,6 +32,26 @@ public interface QueueStats {
         Optional<Instant> oldestWaiting();
     }
 
+    /** The state of the archive of ended jobs, and of the memory for their keys. */
+    interface Retention {
+        /** Returns the used share of the archive's budget. At 1, the oldest large values go before their age, and then the oldest jobs. */
+        double archiveFullness();
+
+        /** Returns the share of the memory for keys that open and failed jobs, and those of the last day, take. At 1, new keyed jobs are refused. */
+        double keyFullness();
+
+        /** Returns the time up to which ended jobs are missing although they have not reached the queue's age. */
+        Optional<Instant> jobsLostUntil();
+
+        /** Returns the time up to which large contents, steps and results are missing in that way. */
+        Optional<Instant> valuesLostUntil();
+
+        /** Returns a sentence for each loss that has happened or is near, with the command that cures it. */
+        List<String> warnings();
+    }
+
+    Retention retention();
+
     /** Returns the services, sorted by name. */
     List<ServiceStats> services();
 

@@ -48,6 +48,7 @@ final class ClientLayersTest {
             "run.error",
             "run",
             "queue.log",
+            "queue.search",
             "queue.question",
             "queue.story",
             "queue.output",

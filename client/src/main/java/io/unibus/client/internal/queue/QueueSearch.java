@@ -7,10 +7,13 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.DeletionMarks;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.search.QueueScan;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQuery;
+import io.unibus.client.job.JobSearch;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import java.util.ArrayList;
@@ -92,6 +95,11 @@ final class QueueSearch {
         return ids.stream()
                 .flatMap(id -> log.ended().findByResult(id, Optional.empty()).stream())
                 .toList();
+    }
+
+    JobSearch search(JobQuery query) {
+        idling.noteUse();
+        return new QueueScan(log, query, matching(query.phases(), Optional.empty()).and(views::isKept), views::detailsOf);
     }
 
     List<JobInfo> list() {

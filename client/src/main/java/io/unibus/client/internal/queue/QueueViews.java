@@ -14,6 +14,7 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueMembers;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.internal.queue.search.QueueRetention;
 import io.unibus.client.internal.queue.worker.ChildSummary;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
@@ -66,7 +67,7 @@ final class QueueViews {
             Optional<MemberName> submitterName)
             implements JobSchedule {}
 
-    private record Stats(List<QueueStats.ServiceStats> services, double fullness) implements QueueStats {}
+    private record Stats(List<QueueStats.ServiceStats> services, double fullness, QueueStats.Retention retention) implements QueueStats {}
 
     private record Counts(
             String service,
@@ -261,7 +262,7 @@ final class QueueViews {
                     service.cancelledTotal(),
                     Optional.ofNullable(oldest.get(name)).map(job -> Instant.ofEpochMilli(dueSince(job)))));
         });
-        return new Stats(List.copyOf(services), state.space().fullness());
+        return new Stats(List.copyOf(services), state.space().fullness(), QueueRetention.of(host, state));
     }
 
     /** Returns for each service the job that has been due for longest, among those that only lack a worker. */

@@ -6,6 +6,7 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobRequest;
 import java.util.HashSet;
@@ -68,7 +69,7 @@ final class RerunKeys {
     private static JobRequest after(DoneJob job, JobRequest request) {
         int[] kept =
                 request.key().orElseThrow().codePoints().limit(KEPT_CODE_POINTS).toArray();
-        return request.key(new String(kept, 0, kept.length) + " ↻" + job.id());
+        return request.key(new String(kept, 0, kept.length) + JobTerms.RERUN_MARK + job.id());
     }
 
     /** Returns whether a result can still be read. It throws if no node answers, since an outage must not repeat a job. */
