@@ -8,6 +8,7 @@ import io.unibus.protocol.message.MessageLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -36,6 +37,8 @@ public final class ServiceOffer {
         int concurrency = DEFAULT_CONCURRENCY;
         Set<Endpoint> allowed = Set.of();
         Optional<StartRate> rateLimit = Optional.empty();
+        OptionalInt tenantConcurrency = OptionalInt.empty();
+        Optional<StartRate> tenantRate = Optional.empty();
         OptionalLong bufferLimit = OptionalLong.empty();
         boolean dropsOldResults;
         boolean hasErrorDetails;
@@ -57,6 +60,8 @@ public final class ServiceOffer {
         next.concurrency = options.concurrency;
         next.allowed = options.allowed;
         next.rateLimit = options.rateLimit;
+        next.tenantConcurrency = options.tenantConcurrency;
+        next.tenantRate = options.tenantRate;
         next.bufferLimit = options.bufferLimit;
         next.dropsOldResults = options.dropsOldResults;
         next.hasErrorDetails = options.hasErrorDetails;
@@ -112,6 +117,30 @@ public final class ServiceOffer {
 
     public Optional<StartRate> rateLimit() {
         return options.rateLimit;
+    }
+
+    /**
+     * Limits the jobs of each tenant that run at once, over all workers. The jobs without a tenant count as one tenant. Give each worker
+     * the same limit.
+     */
+    public ServiceOffer tenantConcurrency(int jobs) {
+        if (jobs < 1 || jobs > QueueLimits.MAX_RATE) {
+            throw new MalformedException("tenant-concurrency", "it must be from 1 to 1000000, not " + jobs);
+        }
+        return with(next -> next.tenantConcurrency = OptionalInt.of(jobs));
+    }
+
+    public OptionalInt tenantConcurrency() {
+        return options.tenantConcurrency;
+    }
+
+    /** Limits the jobs of each tenant that start within a period, as {@link #rateLimit(int, Duration)} does for the whole service. */
+    public ServiceOffer tenantRate(int starts, Duration period) {
+        return with(next -> next.tenantRate = Optional.of(new StartRate(starts, period)));
+    }
+
+    public Optional<StartRate> tenantRate() {
+        return options.tenantRate;
     }
 
     /**

@@ -4,6 +4,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A job of a queue at one moment. Immutable. Only the library implements this interface. */
@@ -44,7 +45,35 @@ public interface JobDetails {
         SPACE
     }
 
+    /** How far a job is with the undos of its steps. */
+    enum UndoState {
+        /** It was cancelled or has failed for good, and waits or runs only to undo. */
+        UNDOING,
+        /** It has undone its steps, and never runs again. */
+        UNDONE,
+        /** An undo has failed for good. A retry goes on undoing. */
+        FAILED
+    }
+
     JobInfo info();
+
+    Optional<String> tenant();
+
+    /** Returns its tags, sorted by name. */
+    Map<String, String> tags();
+
+    /** Returns the time of the tick for which a schedule has made this job. */
+    Optional<Instant> tick();
+
+    /** Returns the member that has cancelled it; empty also if its parent's end has. */
+    Optional<Endpoint> cancelledBy();
+
+    Optional<MemberName> cancelledByName();
+
+    /** Returns the id of the job that has taken its place. It is then {@link JobPhase#CANCELLED}, with the code {@code replaced}. */
+    Optional<String> replacedBy();
+
+    Optional<UndoState> undo();
 
     JobPhase phase();
 
@@ -60,7 +89,7 @@ public interface JobDetails {
 
     Optional<Instant> ended();
 
-    /** Returns whether the job was cancelled, and its handler has not stopped yet. */
+    /** Returns whether the job was cancelled, and has not stopped or undone its steps yet. */
     boolean isCancelling();
 
     /** Returns the text that a handler has reported last. */

@@ -11,10 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -30,6 +34,7 @@ public final class JobRequest {
 
     private static final Duration DEFAULT_LEASE = Duration.ofSeconds(60);
     private static final int DEFAULT_ATTEMPTS = 5;
+    private static final int DEBOUNCES_IN_MAX_DELAY = 10;
 
     /** The values of a request. They change only before the request that holds them is made. */
     private static final class Options {
@@ -37,7 +42,7 @@ public final class JobRequest {
         Optional<String> key = Optional.empty();
         boolean rerunsExpired;
         Duration lease = DEFAULT_LEASE;
-        int attempts = DEFAULT_ATTEMPTS;
+        OptionalInt attempts = OptionalInt.empty();
         Optional<Duration> delay = Optional.empty();
         Optional<Instant> at = Optional.empty();
         int priority;
@@ -46,6 +51,10 @@ public final class JobRequest {
         Optional<Duration> timeLimit = Optional.empty();
         Optional<Duration> backoff = Optional.empty();
         Map<String, String> headers = Map.of();
+        Optional<String> tenant = Optional.empty();
+        Map<String, String> tags = Map.of();
+        IfBusy ifBusy = IfBusy.WAIT;
+        Optional<Duration> maxDelay = Optional.empty();
     }
 
     private final String service;
@@ -71,6 +80,10 @@ public final class JobRequest {
         next.backoff = options.backoff;
         next.headers = options.headers;
         next.inlineLimit = options.inlineLimit;
+        next.tenant = options.tenant;
+        next.tags = options.tags;
+        next.ifBusy = options.ifBusy;
+        next.maxDelay = options.maxDelay;
         change.accept(next);
         return new JobRequest(service, next);
     }
@@ -111,9 +124,8 @@ public final class JobRequest {
     }
 
     /**
-     * Names the job among those of this member for this service, in 1 to 256 characters. Submitting the key again, also after a
-     * restart, returns the first job as long as the room remembers it. In a room that is no queue, two processes that submit one
-     * key at the same moment may make two jobs.
+     * Names the job among those of its service, in 1 to 256 characters. Submitting the key again, also after a restart, returns the
+     * first job for as long as the queue remembers it. The managers of a service share their keys, and any other member has its own.
      */
     public JobRequest key(String name) {
         return with(next -> next.key = Optional.of(JobLimits.requireKey(name)));
@@ -139,9 +151,9 @@ public final class JobRequest {
         return with(next -> next.lease = JobLimits.requireLease(silence));
     }
 
-    /** Sets how often the job is tried, from 1 to 1,000. In a room that is no queue, only a lost worker leads to another attempt. */
+    /** Sets how often the job is tried, from 1 to 1,000. */
     public JobRequest attempts(int most) {
-        return with(next -> next.attempts = JobLimits.requireAttempts(most));
+        return with(next -> next.attempts = OptionalInt.of(JobLimits.requireAttempts(most)));
     }
 
     /** Lets the job wait for this long after its submission, in place of {@link #at(Instant)}. */
@@ -170,6 +182,50 @@ public final class JobRequest {
         return with(next -> next.group = Optional.of(QueueLimits.requireName("group", name)));
     }
 
+    /** Sets what happens if the job's {@linkplain #group(String) group} has a job that waits or runs. It goes with no key. */
+    public JobRequest ifBusy(IfBusy choice) {
+        return with(next -> {
+            next.ifBusy = choice;
+            next.maxDelay = choice == IfBusy.REPLACE ? next.maxDelay : Optional.empty();
+        });
+    }
+
+    /**
+     * Runs only the last of a burst of jobs in a {@linkplain #group(String) group}, once no other has followed it for this long. It sets
+     * {@link IfBusy#REPLACE}, this delay, and ten times that as the {@link #maxDelay(Duration)} unless that is set.
+     */
+    public JobRequest debounce(Duration quiet) {
+        Duration bound = QueueLimits.requirePeriod("debounce", quiet).multipliedBy(DEBOUNCES_IN_MAX_DELAY);
+        return delay(quiet)
+                .ifBusy(IfBusy.REPLACE)
+                .maxDelay(options.maxDelay.orElse(Collections.min(List.of(bound, QueueLimits.LONGEST))));
+    }
+
+    /** Makes a job that replaces others due at most this long after the submission of the first of them. */
+    public JobRequest maxDelay(Duration bound) {
+        return with(next -> next.maxDelay = Optional.of(QueueLimits.requirePeriod("max-delay", bound)));
+    }
+
+    /**
+     * Names the customer whose job this is, in 1 to 256 characters. The tenants of a service take fair turns, and a worker can limit each
+     * of them. Children inherit the tenant.
+     */
+    public JobRequest tenant(String name) {
+        return with(next -> next.tenant = Optional.of(QueueLimits.requireName("tenant", name)));
+    }
+
+    /**
+     * Sets one of up to 16 tags, by which the job can be found. Children inherit them.
+     *
+     * @param name 1 to 64 characters of {@code A-Z a-z 0-9 . _ - /}
+     * @param value 1 to 256 characters
+     */
+    public JobRequest tag(String name, String value) {
+        Map<String, String> tags = new TreeMap<>(options.tags);
+        tags.put(name, value);
+        return with(next -> next.tags = Collections.unmodifiableMap(QueueLimits.requireTags(tags)));
+    }
+
     /** Limits each run of the handler. After that time it is interrupted, and the attempt fails as {@code time-limit}. */
     public JobRequest timeLimit(Duration limit) {
         return with(next -> next.timeLimit = Optional.of(QueueLimits.requirePeriod("time-limit", limit)));
@@ -192,7 +248,7 @@ public final class JobRequest {
 
     /**
      * Makes a queue store a content of more bytes than this as a file, which only the job's worker downloads. The default and the most is
-     * {@link #MAX_BYTES}. It has no effect in a room that is no queue.
+     * {@link #MAX_BYTES}.
      */
     public JobRequest inlineLimit(long bytes) {
         return with(next -> next.inlineLimit = QueueLimits.requireInlineLimit(bytes, MAX_BYTES));
@@ -224,7 +280,12 @@ public final class JobRequest {
     }
 
     public int attempts() {
-        return options.attempts;
+        return options.attempts.orElse(DEFAULT_ATTEMPTS);
+    }
+
+    /** Returns whether {@link #attempts(int)} was called. */
+    public boolean hasChosenAttempts() {
+        return options.attempts.isPresent();
     }
 
     public Optional<Duration> delay() {
@@ -241,6 +302,23 @@ public final class JobRequest {
 
     public Optional<String> group() {
         return options.group;
+    }
+
+    public IfBusy ifBusy() {
+        return options.ifBusy;
+    }
+
+    public Optional<Duration> maxDelay() {
+        return options.maxDelay;
+    }
+
+    public Optional<String> tenant() {
+        return options.tenant;
+    }
+
+    /** Returns the tags, sorted by name. */
+    public Map<String, String> tags() {
+        return options.tags;
     }
 
     public Optional<Duration> timeLimit() {

@@ -1,11 +1,20 @@
 package io.unibus.client.job;
 
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.MemberName;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
 /** The counts of a queue at one moment. Immutable. Only the library implements these interfaces. */
 public interface QueueStats {
+    /**
+     * The member that has paused a service.
+     *
+     * @param since by that member's clock
+     */
+    record PauseInfo(Endpoint member, Optional<MemberName> name, Instant since) {}
+
     /** The counts of one service. The totals begin anew when it has had no job for the room's {@code max_age}. */
     interface ServiceStats {
         String service();
@@ -30,6 +39,8 @@ public interface QueueStats {
 
         /** Returns the time since which the oldest waiting job is due. Jobs behind another one of their group do not count. */
         Optional<Instant> oldestWaiting();
+
+        Optional<PauseInfo> pause();
     }
 
     /** The state of the archive of ended jobs, and of the memory for their keys. */
@@ -57,4 +68,7 @@ public interface QueueStats {
 
     /** Returns the share of the space for jobs that is used. At 1 and above, new jobs are refused as {@code queue-full}. */
     double fullness();
+
+    /** Returns what a queue of an earlier release lacks, and the command that upgrades it. */
+    Optional<String> upgradeAdvice();
 }

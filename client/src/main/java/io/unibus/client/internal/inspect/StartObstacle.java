@@ -14,6 +14,8 @@ public record StartObstacle(Kind kind, String text, Optional<String> ahead) {
         BUSY,
         GROUP,
         RATE_LIMIT,
+        PAUSED,
+        TENANT_LIMIT,
         /** Workers have free slots and leave the job, as when they do not allow its submitter. */
         NOT_TAKEN
     }

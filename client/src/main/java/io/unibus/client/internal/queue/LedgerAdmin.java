@@ -116,9 +116,10 @@ final class LedgerAdmin implements QueueAdmin {
 
     @Override
     public JobSelection select(JobChange change, Set<JobPhase> phases, Optional<String> service) {
+        new JobControls(log).requireSupported(change);
         Set<JobPhase> wanted = change.phases().stream().filter(phases::contains).collect(Collectors.toSet());
         Predicate<LedgerJob> matches = job -> views.isKept(job)
-                && !job.isCancelling()
+                && JobControls.affects(change, job)
                 && wanted.contains(views.phaseOf(job))
                 && service.map(job.terms().service()::equals).orElse(true);
         return idling.atEnd(state -> LedgerSelection.of(log, idling, change, matches));

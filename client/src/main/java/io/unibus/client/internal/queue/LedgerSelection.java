@@ -10,7 +10,6 @@ import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueBatch;
-import io.unibus.client.internal.queue.record.QueueRecord;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -67,9 +66,9 @@ final class LedgerSelection implements JobSelection {
         int notPermitted = 0;
         int stranded = 0;
         for (LedgerJob job : state.jobs()) {
-            List<BinaryId> through = state.lineOf(job).stream()
+            List<BinaryId> through = (reachesDescendants(change) ? state.lineOf(job) : List.of(job)).stream()
                     .takeWhile(one -> one.isOpen() == job.isOpen())
-                    .filter(one -> matching.contains(one) && mayChange(state, own, change, one))
+                    .filter(one -> matching.contains(one) && mayChange(log, own, change, one))
                     .map(LedgerJob::id)
                     .toList();
             if (!matching.contains(job)) {
@@ -82,7 +81,7 @@ final class LedgerSelection implements JobSelection {
                 notPermitted++;
             }
         }
-        if (change == JobChange.CANCEL) {
+        if (change == JobChange.CANCEL || change == JobChange.FORCE_CANCEL) {
             // No cancellation may let another counted job start: the next one of its group, or its parent.
             Collections.reverse(jobs);
             jobs.sort(Comparator.comparingInt(job -> job.through().size() - (hasRecord(job) ? 1 : 0)));
@@ -91,15 +90,20 @@ final class LedgerSelection implements JobSelection {
                 log, idling, change, matches, jobs, new Uncounted(descendants, notPermitted, stranded));
     }
 
-    private static boolean mayChange(LedgerState state, OwnRights own, JobChange change, LedgerJob job) {
-        if (own.onlyReads() || !(isOwn(own, job) || own.chain().isOwner(own.self()))) {
+    private static boolean reachesDescendants(JobChange change) {
+        return change != JobChange.RUN_NOW && change != JobChange.ACCEPT_NEW_PATH;
+    }
+
+    private static boolean mayChange(QueueLog log, OwnRights own, JobChange change, LedgerJob job) {
+        boolean manages = new JobControls(log).manages(job.terms().service());
+        if (own.onlyReads() || !(manages || (isOwn(own, job) && !JobControls.isOnlyForManagers(change)))) {
             return false;
         }
         if (change == JobChange.RETRY) {
-            return job.origin().isEmpty() && own.granted().mayCall(job.terms().service());
+            return (job.origin().isEmpty() || job.isUndoing()) && own.granted().mayCall(job.terms().service());
         }
         // The ledger still takes a former worker for the submitter of the children that it has spawned.
-        return state.parentOf(job).stream()
+        return manages || log.live().state().parentOf(job).stream()
                 .allMatch(parent -> (parent.origin().isEmpty() && isOwn(own, parent))
                         || own.granted().mayServe(parent.terms().service()));
     }
@@ -172,15 +176,7 @@ final class LedgerSelection implements JobSelection {
 
     private List<PendingWrite.Effect> write(List<Counted> some) {
         PendingWrite write = new PendingWrite();
-        some.forEach(job -> write.offer(recordFor(job.id()), QueueBatch.MAX_RECORD_BYTES));
+        some.forEach(job -> write.offer(JobControls.recordOf(change, job.id()), QueueBatch.MAX_RECORD_BYTES));
         return some.isEmpty() ? List.of() : log.writer().writeAndAwait(write);
-    }
-
-    private QueueRecord recordFor(BinaryId job) {
-        return switch (change) {
-            case RETRY -> new QueueRecord.Retry(job);
-            case FORGET -> new QueueRecord.Forget(job);
-            case CANCEL -> new QueueRecord.Cancel(job);
-        };
     }
 }

@@ -6,10 +6,13 @@ import io.unibus.client.internal.queue.RecentTakes.SeenTake;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerService;
 import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.LedgerTenant;
 import io.unibus.client.internal.queue.ledger.LedgerWriter;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueMembers;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.StartLimit;
+import io.unibus.client.internal.queue.record.TenantLimits;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import java.time.Duration;
@@ -54,6 +57,11 @@ final class ObstacleRules {
         }
         String name = job.terms().service();
         LedgerService service = Objects.requireNonNull(state.services().get(name));
+        if (service.pause().isPresent()) {
+            return service.pause()
+                    .map(pause -> obstacle(
+                            Kind.PAUSED, nameOf(pause.member()) + " has paused " + name + ", which `unibus job resume` ends"));
+        }
         Optional<LedgerJob> ahead = service.aheadOf(job);
         if (ahead.isPresent()) {
             return ahead.map(this::behind);
@@ -127,6 +135,10 @@ final class ObstacleRules {
         if (knowsAll && allowing.isEmpty()) {
             return obstacle(Kind.NOT_TAKEN, subject + " do not allow jobs of " + submitterOf(job));
         }
+        Optional<StartObstacle> ofTenant = limitOfTenant(job, service.tenantOf(job), allowing);
+        if (ofTenant.isPresent()) {
+            return ofTenant.get();
+        }
         if (!hasFreeSlot(name)) {
             int slots = workers.slotsOf(name).orElseThrow();
             return obstacle(
@@ -140,7 +152,7 @@ final class ObstacleRules {
                 .filter(take -> service.rateOpensAt(take, now) > now - RECENT)
                 .findFirst();
         if (limited.isPresent()) {
-            return obstacle(Kind.RATE_LIMIT, subject + " have reached their rate limit of " + rateOf(limited.get()));
+            return obstacle(Kind.RATE_LIMIT, subject + " have reached their rate limit of " + rateOf(limited.get().rate()));
         }
         if (allowing.stream().anyMatch(one -> one.gotJobs() && Math.abs(now - one.time()) < RECENT)
                 && service.readyFor(allowing.get(0).take()) > 1) {
@@ -160,6 +172,25 @@ final class ObstacleRules {
                         untaken + "check that they allow " + submitterOf(job) + ", and read their logs");
     }
 
+    private Optional<StartObstacle> limitOfTenant(LedgerJob job, LedgerTenant tenant, List<SeenTake> allowing) {
+        String name = job.terms().team().tenant();
+        String subject = name.isEmpty() ? "the jobs without a tenant have" : "tenant " + name + " has";
+        List<TenantLimits> limits = allowing.stream().map(one -> one.take().tenants()).toList();
+        if (tenant.restsUntil() > now - RECENT) {
+            String rate = limits.stream()
+                    .map(TenantLimits::rate)
+                    .filter(one -> one.starts() > 0)
+                    .findFirst()
+                    .map(one -> " of " + rateOf(one))
+                    .orElse("");
+            return Optional.of(obstacle(Kind.TENANT_LIMIT, subject + " reached the rate limit" + rate));
+        }
+        return !limits.isEmpty() && limits.stream().noneMatch(one -> one.admit(tenant.busy()))
+                ? Optional.of(obstacle(
+                        Kind.TENANT_LIMIT, subject + " reached the limit of " + limits.get(0).places() + " running at once"))
+                : Optional.empty();
+    }
+
     private boolean hasFreeSlot(String service) {
         Map<Endpoint, Integer> free = new HashMap<>(workers.slotsByMember(service));
         state.writers().forEach(writer -> free.merge(writer.id().sender(), -heldBy(writer, service), Integer::sum));
@@ -173,13 +204,16 @@ final class ObstacleRules {
     }
 
     private String submitterOf(LedgerJob job) {
-        Endpoint submitter = job.source().submitter();
-        return members.nameOf(submitter).map(MemberName::value).orElse(submitter.nkey());
+        return nameOf(job.source().submitter());
     }
 
-    private static String rateOf(QueueRecord.Take take) {
-        String period = Duration.ofMillis(take.period()).toString().substring("PT".length());
-        return take.starts() + " in " + period.toLowerCase(Locale.ROOT);
+    private String nameOf(Endpoint member) {
+        return members.nameOf(member).map(MemberName::value).orElse(member.nkey());
+    }
+
+    private static String rateOf(StartLimit rate) {
+        String period = Duration.ofMillis(rate.period()).toString().substring("PT".length());
+        return rate.starts() + " in " + period.toLowerCase(Locale.ROOT);
     }
 
     private static String listOf(List<String> names) {

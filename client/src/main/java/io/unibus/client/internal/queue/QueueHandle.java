@@ -6,7 +6,7 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.queue.ledger.ChildOrigin;
+import io.unibus.client.internal.inspect.JobChange;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.DeletionMarks;
@@ -171,7 +171,17 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public JobResult await(Duration limit) {
-        return ResultWaiters.awaitResult(log.host().runtime(), this, limit, results::isReading);
+        return ResultWaiters.awaitResult(log.host().runtime(), result(), id(), this::infoOfAwaited, limit, results::isReading);
+    }
+
+    /** Returns the state of the job whose result counts for this one. */
+    private JobInfo infoOfAwaited() {
+        JobInfo own = info();
+        synchronized (live) {
+            return job.successor().isEmpty()
+                    ? own
+                    : log.ended().known(results.lastSuccessorOf(job)).map(views::infoOf).orElse(own);
+        }
     }
 
     @Override
@@ -280,11 +290,44 @@ final class QueueHandle implements JobHandle {
         return QueueRefusals.write(log, new QueueRecord.Cancel(id));
     }
 
+    @Override
+    public boolean forceCancel() {
+        requireAllowed(JobChange.FORCE_CANCEL);
+        return QueueRefusals.write(log, new QueueRecord.ForceCancel(id));
+    }
+
+    @Override
+    public boolean runNow() {
+        return changeIfAffected(JobChange.RUN_NOW);
+    }
+
+    @Override
+    public boolean acceptNewPath() {
+        return changeIfAffected(JobChange.ACCEPT_NEW_PATH);
+    }
+
+    private boolean changeIfAffected(JobChange change) {
+        requireAllowed(change);
+        boolean isAffected = idling.atEnd(state -> state.job(id)
+                .filter(open -> change.phases().contains(views.phaseOf(open)) && JobControls.affects(change, open))
+                .isPresent());
+        return isAffected && QueueRefusals.write(log, JobControls.recordOf(change, id));
+    }
+
+    private void requireAllowed(JobChange change) {
+        JobControls controls = new JobControls(log);
+        controls.requireSupported(change);
+        if (JobControls.isOnlyForManagers(change)) {
+            controls.requireManaging(latest().terms().service());
+        }
+    }
+
     /** Refuses a former worker, whom the ledger still takes for the submitter of the children that it has spawned. */
     private void requireServingOfParent() {
         OwnRights own = log.host().epochs().ownRights();
         synchronized (live) {
-            if (latest().source().submitter().equals(own.self())) {
+            if (latest().source().submitter().equals(own.self())
+ && !new JobControls(log).manages(job.terms().service())) {
                 live.state()
                         .parentOf(job)
                         .filter(parent -> parent.origin().isPresent()
@@ -296,15 +339,12 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public boolean retry() {
-        Optional<ChildOrigin> origin = latest().origin();
-        if (origin.isPresent()) {
-            throw new ProblemException(
-                    409,
-                    "job-is-child",
-                    "Job " + id + " is a child of job " + origin.get().parent()
-                            + ". Retry the root job, which retries its failed children.");
-        }
         boolean isRetried = QueueRefusals.write(log, new QueueRecord.Retry(id));
+        if (!isRetried) {
+            synchronized (live) {
+                JobControls.requireRetriable(latest());
+            }
+        }
         idling.watch(latest());
         return isRetried;
     }

@@ -39,6 +39,21 @@ final class QueueRefusals {
                         + otherUses(log));
     }
 
+    /** Throws {@code queue-full} if the queue holds as many keys as it can. */
+    static void requireSpaceForKeys(QueueLog log) {
+        synchronized (log.live()) {
+            LedgerState state = log.live().state();
+            if (state.hasSecondRules() && state.keyCount() >= state.keyLimit()) {
+                throw new ProblemException(
+                        409,
+                        QueueLimits.QUEUE_FULL,
+                        "Queue " + log.host().epochs().sealingState().subject() + " has no space for another key. It holds "
+                                + state.keyCount() + ", and forgets none that has ended within the last day. Submit without a key, wait, or "
+                                + log.host().growthAdvice() + ".");
+            }
+        }
+    }
+
     static ProblemException noSpaceForEarlySignal(QueueLog log) {
         return new ProblemException(
                 409,
@@ -84,7 +99,9 @@ final class QueueRefusals {
                 throw new ProblemException(
                         403,
                         "job-not-yours",
-                        "Only its submitter or an owner of the queue can change a job or a schedule. Ask one of them.");
+                        log.host().hasSecondRules()
+                                ? "Only its submitter or a manager of its service can change a job or a schedule. An owner grants the right manage with `unibus room allow`."
+                                : "Only its submitter or an owner can change a job or a schedule in this queue. Ask one of them, or let an owner run `unibus room upgrade`.");
             case FORBIDDEN -> throw log.host().epochs().ownRights().missing("call for that service");
             case FULL ->
                 throw new ProblemException(

@@ -14,6 +14,7 @@ import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.worker.ScheduleTicker;
 import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
 import io.unibus.protocol.MalformedException;
@@ -43,12 +44,14 @@ final class QueueSchedules {
         this.submitter = submitter;
     }
 
-    JobSchedule put(String name, String cron, ZoneId zone, JobRequest request) {
+    JobSchedule put(String name, String cron, ZoneId zone, JobRequest given) {
+        JobRequest request = withGroupToSkip(name, given);
         log.host().epochs().ownRights().requireCall(request.service());
-        if (request.delay().isPresent() || request.at().isPresent()) {
+        if (request.ifBusy() != IfBusy.REPLACE && (request.delay().isPresent() || request.at().isPresent())) {
             throw new MalformedException(
                     "schedule", "its jobs cannot have a delay or a time, since the cron line sets their times");
         }
+        JobRequests.requireSupported(log.host(), request);
         submitter.requireTime();
         Instant now = log.host().runtime().instant();
         CronText stored = CronText.ofTyped(cron, zone);
@@ -57,12 +60,19 @@ final class QueueSchedules {
                 .orElseThrow(() -> new MalformedException("cron", "the line never ticks again"));
         QueueContent content = log.files().store(request, BoundedWaits.TIMEOUT);
         QueueRecord.Schedule record = new QueueRecord.Schedule(
-                name, stored.line(), stored.zone(), JobRequests.toRecord(request.at(first), content, now));
+                name, stored.line(), stored.zone(), JobRequests.toRecord(log.host(), request.at(first), content, now));
         QueueRefusals.isApplied(log, submitter.write(replacing(record), content).verdict());
         return idling.atEnd(state ->
                         Optional.ofNullable(state.schedules().get(name)).map(views::scheduleOf))
                 .orElseThrow(() ->
                         new OutcomeUnknownException("the schedule was stored, and a member has removed it at once"));
+    }
+
+    /** Gives a schedule that skips ticks a group of its own, unless it has one. */
+    private static JobRequest withGroupToSkip(String name, JobRequest request) {
+        return request.ifBusy() != IfBusy.WAIT && request.group().isEmpty()
+                ? request.group(QueueLimits.requireName("schedule", name))
+                : request;
     }
 
     /** Removes the stored schedule first if a wrong clock has put off its next tick, which the ledger would keep. */

@@ -71,9 +71,10 @@ final class QueueSubmitter {
     /** Returns the record of a job, after it has uploaded a large content. */
     private QueueRecord.Submit recordOf(JobRequest request) {
         log.host().epochs().ownRights().requireCall(request.service());
+        JobRequests.requireSupported(log.host(), request);
         requireTime();
         QueueContent content = log.files().store(request, BoundedWaits.TIMEOUT);
-        return JobRequests.toRecord(request, content, log.host().runtime().instant());
+        return JobRequests.toRecord(log.host(), request, content, log.host().runtime().instant());
     }
 
     /** Refuses to go on while the clocks of this host and of the node disagree. */
@@ -94,6 +95,7 @@ final class QueueSubmitter {
 
     List<JobHandle> submitAll(List<JobRequest> requests) {
         List<JobRequest> given = List.copyOf(requests);
+        given.forEach(request -> JobRequests.requireSupported(log.host(), request));
         // Only its headers can make a job too large, which must show before the first is stored.
         given.stream()
                 .filter(request -> isSmall(request) && !request.headers().isEmpty())
@@ -128,6 +130,9 @@ final class QueueSubmitter {
     }
 
     private JobHandle handleOf(JobRequest request, PendingWrite.Effect effect) {
+        if (effect.verdict().kind() == RecordVerdict.Kind.FULL && request.key().isPresent()) {
+            QueueRefusals.requireSpaceForKeys(log);
+        }
         boolean isNew = QueueRefusals.isApplied(log, effect.verdict());
         BinaryId id = effect.verdict().jobs().get(0);
         LedgerJob job = effect.job().orElseGet(() -> doneJob(id, request));

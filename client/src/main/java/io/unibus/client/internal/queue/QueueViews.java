@@ -1,17 +1,20 @@
 package io.unibus.client.internal.queue;
 
 import io.unibus.client.CallException;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerService;
 import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.ServicePause;
 import io.unibus.client.internal.queue.log.DeletionMarks;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueMembers;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.client.internal.queue.search.QueueRetention;
@@ -54,7 +57,14 @@ final class QueueViews {
             List<JobDetails.SignalInfo> signals,
             Optional<JobDetails.WaitReason> waitsFor,
             Optional<String> awaitedSignal,
-            Optional<String> stuck)
+            Optional<String> stuck,
+            Optional<String> tenant,
+            Map<String, String> tags,
+            Optional<Instant> tick,
+            Optional<Endpoint> cancelledBy,
+            Optional<MemberName> cancelledByName,
+            Optional<String> replacedBy,
+            Optional<JobDetails.UndoState> undo)
             implements JobDetails {}
 
     private record Schedule(
@@ -67,7 +77,7 @@ final class QueueViews {
             Optional<MemberName> submitterName)
             implements JobSchedule {}
 
-    private record Stats(List<QueueStats.ServiceStats> services, double fullness, QueueStats.Retention retention) implements QueueStats {}
+    private record Stats(List<QueueStats.ServiceStats> services, double fullness, QueueStats.Retention retention, Optional<String> upgradeAdvice) implements QueueStats {}
 
     private record Counts(
             String service,
@@ -79,7 +89,8 @@ final class QueueViews {
             long doneTotal,
             long failedTotal,
             long cancelledTotal,
-            Optional<Instant> oldestWaiting)
+            Optional<Instant> oldestWaiting,
+            Optional<QueueStats.PauseInfo> pause)
             implements QueueStats.ServiceStats {}
 
     private final QueueMembers members;
@@ -159,7 +170,7 @@ final class QueueViews {
                 ifAny(job.schedule()),
                 timeIf(phase == JobPhase.DELAYED && job.due() != QueueRecord.Wait.ENDLESS, job.due()),
                 timeIf(!job.isOpen(), job.ended()),
-                job.isCancelling(),
+                job.isBeingCancelled(),
                 ifAny(isDeleted ? "" : job.progress()),
                 job.steps().stream().map(LedgerJob.Step::name).toList(),
                 job.failures().stream()
@@ -177,10 +188,25 @@ final class QueueViews {
                         .toList(),
                 reason,
                 signal,
-                stuckReasonOf(job));
+                stuckReasonOf(job),
+                ifAny(job.terms().team().tenant()),
+                job.terms().team().tags(),
+                timeIf(!job.schedule().isEmpty(), job.submitted()),
+                job.cancelledBy(),
+                job.cancelledBy().flatMap(members::nameOf),
+                job.successor().map(BinaryId::toString),
+                undoOf(job));
     }
 
-    private static Optional<String> stuckReasonOf(LedgerJob job) {
+    private static Optional<JobDetails.UndoState> undoOf(LedgerJob job) {
+        return switch (job.undo().stage()) {
+            case NONE, OWED, SKIPPED -> Optional.empty();
+            case BEGUN -> Optional.of(job.isOpen() ? JobDetails.UndoState.UNDOING : JobDetails.UndoState.FAILED);
+            case FINISHED -> Optional.of(JobDetails.UndoState.UNDONE);
+        };
+    }
+
+    static Optional<String> stuckReasonOf(LedgerJob job) {
         return Optional.of(job.flow().label())
                 .filter(label ->
                         job.status() == LedgerJob.Status.WAITING && label.startsWith(QueueRecord.Wait.STUCK_PREFIX))
@@ -210,13 +236,14 @@ final class QueueViews {
         if (job.status() == LedgerJob.Status.CANCELLED) {
             return new CallException(CallException.CANCELLED, "job " + job.id() + " was cancelled");
         }
+        String text = job.failures().stream()
+                .filter(failure -> failure.attempt() == job.attempts())
+                .reduce((earlier, later) -> later)
+                .map(failure -> textOf(job, failure))
+                .orElse("job " + job.id() + " has failed, and the queue was too full to keep the text");
         return new CallException(
                 job.code(),
-                job.failures().stream()
-                        .filter(failure -> failure.attempt() == job.attempts())
-                        .findFirst()
-                        .map(failure -> textOf(job, failure))
-                        .orElse("job " + job.id() + " has failed, and the queue was too full to keep the text"));
+                job.isUndoing() ? "job " + job.id() + " has not undone all its steps, and a retry goes on with that: " + text : text);
     }
 
     private static String textOf(LedgerJob job, LedgerJob.Failure failure) {
@@ -260,9 +287,15 @@ final class QueueViews {
                     service.doneTotal(),
                     service.failedTotal(),
                     service.cancelledTotal(),
-                    Optional.ofNullable(oldest.get(name)).map(job -> Instant.ofEpochMilli(dueSince(job)))));
+                    Optional.ofNullable(oldest.get(name)).map(job -> Instant.ofEpochMilli(dueSince(job))),
+                    service.pause().map(this::pauseOf)));
         });
-        return new Stats(List.copyOf(services), state.space().fullness(), QueueRetention.of(host, state));
+        return new Stats(List.copyOf(services), state.space().fullness(), QueueRetention.of(host, state),
+                host.hasSecondRules() ? Optional.empty() : Optional.of(QueueLimits.upgradeAdvice(host.epochs().sealingState().subject())));
+    }
+
+    private QueueStats.PauseInfo pauseOf(ServicePause pause) {
+        return new QueueStats.PauseInfo(pause.member(), members.nameOf(pause.member()), Instant.ofEpochMilli(pause.since()));
     }
 
     /** Returns for each service the job that has been due for longest, among those that only lack a worker. */

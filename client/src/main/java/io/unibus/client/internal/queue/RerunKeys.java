@@ -63,7 +63,7 @@ final class RerunKeys {
     }
 
     private Optional<BinaryId> jobOf(LedgerState state, JobRequest request) {
-        return JobRequests.termsOf(request).keyOf(log.writer().id().sender()).flatMap(state::jobOfKey);
+        return state.jobOfKey(JobRequests.termsOf(request), log.writer().id().sender());
     }
 
     private static JobRequest after(DoneJob job, JobRequest request) {

@@ -12,23 +12,22 @@ import io.unibus.client.job.JobResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** The futures of those who wait for results, by job. Thread-safe; it completes none under its lock. */
 final class ResultWaiters {
     @GuardedBy("this")
     private final Map<BinaryId, List<CompletableFuture<JobResult>>> byJob = new LinkedHashMap<>();
 
-    /** All futures, also those whose result is being fetched. */
+    /** All futures, also those whose result is being fetched, with their jobs. */
     @GuardedBy("this")
-    private final Set<CompletableFuture<JobResult>> incomplete = new LinkedHashSet<>();
+    private final Map<CompletableFuture<JobResult>, BinaryId> incomplete = new LinkedHashMap<>();
 
     @GuardedBy("this")
     private Optional<ClientException> closed = Optional.empty();
@@ -39,15 +38,25 @@ final class ResultWaiters {
             return CompletableFuture.failedFuture(closed.get());
         }
         CompletableFuture<JobResult> result = new CompletableFuture<>();
-        incomplete.add(result);
-        byJob.computeIfAbsent(job, first -> new ArrayList<>(1)).add(result);
-        var unused = result.whenComplete((value, failure) -> forget(job, result));
+        put(job, result);
+        var unused = result.whenComplete((value, failure) -> forget(result));
         return result;
     }
 
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-    private synchronized void forget(BinaryId job, CompletableFuture<JobResult> result) {
-        incomplete.remove(result);
+    private synchronized void put(BinaryId job, CompletableFuture<JobResult> result) {
+        incomplete.put(result, job);
+        byJob.computeIfAbsent(job, first -> new ArrayList<>(1)).add(result);
+    }
+
+    /** Lets those who wait for a job wait for another. */
+    synchronized void move(BinaryId job, BinaryId successor) {
+        take(job).forEach(result -> put(successor, result));
+    }
+
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
+    private synchronized void forget(CompletableFuture<JobResult> result) {
+        BinaryId job = incomplete.remove(result);
         byJob.computeIfPresent(job, (same, all) -> all.remove(result) && all.isEmpty() ? null : all);
     }
 
@@ -73,19 +82,18 @@ final class ResultWaiters {
         List<CompletableFuture<JobResult>> left;
         synchronized (this) {
             closed = Optional.of(reason);
-            left = List.copyOf(incomplete);
+            left = List.copyOf(incomplete.keySet());
         }
         left.forEach(result -> result.completeExceptionally(reason));
     }
 
     /** Implements {@link JobHandle#await}. The limit is for the job's end, and not for the download of its result. */
-    static JobResult awaitResult(ClientRuntime runtime, JobHandle job, Duration limit, BooleanSupplier isReading) {
-        CompletableFuture<JobResult> result = job.result();
+    static JobResult awaitResult(ClientRuntime runtime, CompletableFuture<JobResult> result, String id, Supplier<JobInfo> job, Duration limit, BooleanSupplier isReading) {
         try {
             if (!runtime.await(result, limit.compareTo(BoundedWaits.FOR_EVER) < 0 ? limit : BoundedWaits.FOR_EVER)) {
-                requireOver(job.info());
+                requireOver(job.get());
             }
-            return BoundedWaits.awaitRead(runtime, result, "the result of job " + job.id(), isReading);
+            return BoundedWaits.awaitRead(runtime, result, "the result of job " + id, isReading);
         } finally {
             result.cancel(false);
         }

@@ -180,6 +180,7 @@ final class AttemptRules {
         job.tolerance = 0;
         job.attempts--;
         requeue(job, due);
+        job.isAsleep = state.hasSecondRules;
     }
 
     private void requeue(LedgerJob job, long due) {

@@ -66,6 +66,9 @@ public final class LedgerJob {
     /** True while it holds a place of its tenant. That follows from its status and tolerance. */
     boolean isBusy;
 
+    /** True while it waits after a release or a wait. The first rules do not note that. */
+    boolean isAsleep;
+
     JobUndo undo = JobUndo.NONE;
     Optional<Endpoint> cancelledBy = Optional.empty();
     Optional<BinaryId> successor = Optional.empty();
@@ -129,6 +132,7 @@ public final class LedgerJob {
         status = Status.WAITING;
         due = time;
         isReady = time == 0;
+        isAsleep = false;
     }
 
     /** Returns its weight without its steps, errors and flow. */
@@ -250,6 +254,11 @@ public final class LedgerJob {
         return isCancelling || isUndoing();
     }
 
+    /** Returns whether it was cancelled, and has not stopped or undone its steps yet. */
+    public boolean isBeingCancelled() {
+        return isCancelling || (isOpen() && isUndoing() && undo.cause().isEmpty());
+    }
+
     /** Returns the member that has cancelled it. That is empty under the first rules, and if its parent's end has cancelled it. */
     public Optional<Endpoint> cancelledBy() {
         return cancelledBy;
@@ -306,6 +315,16 @@ public final class LedgerJob {
 
     public JobFlow flow() {
         return flow;
+    }
+
+    /** Returns whether its own handler has set its due time, so that a run before that would only wait again. */
+    public boolean isAsleep() {
+        return isAsleep || isInWait();
+    }
+
+    /** Returns whether its key binds all submitters. */
+    public boolean isKeyShared() {
+        return isKeyShared;
     }
 
     /** Returns whether a wait has released it, and no arrival has ended that wait. */

@@ -218,6 +218,7 @@ final class StateDecoder {
 
     private void marks(LedgerJob job) {
         job.isKeyShared = in.flag();
+        job.isAsleep = in.flag();
         job.cancelledBy = in.optional(() -> shared(endpoints, in::endpoint));
         job.acceptedAt = in.number();
         job.undo = JobUndo.at(StateEncoder.UNDO_CODES.get(in.count(StateEncoder.UNDO_CODES.size() - 1)));

@@ -157,6 +157,7 @@ final class StateEncoder {
 
     private void marks(LedgerJob job) {
         out.flag(job.isKeyShared)
+                .flag(job.isAsleep)
                 .optional(job.cancelledBy, member -> shared(endpoints, member, out::endpoint))
                 .number(job.acceptedAt)
                 .number(UNDO_CODES.indexOf(job.undo.stage()));

@@ -4,6 +4,7 @@ import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobRequest;
 import java.time.Duration;
@@ -17,24 +18,47 @@ public final class JobRequests {
 
     private JobRequests() {}
 
+    /** Returns the terms of a request, without the mark that it has chosen its attempts. */
     public static JobTerms termsOf(JobRequest request) {
+        return termsOf(request, /* marksAttempts= */ false);
+    }
+
+    /**
+     * Refuses a request that is malformed or that the queue cannot take, before anything is uploaded for it.
+     *
+     * @throws io.unibus.client.ProblemException {@code queue-not-upgraded}
+     */
+    public static void requireSupported(QueueHost host, JobRequest request) {
+        if (termsOf(request).needsSecondRules()) {
+            host.requireSecondRules("tenants, tags, debounce and if-busy");
+        }
+    }
+
+    private static JobTerms termsOf(JobRequest request, boolean marksAttempts) {
         return new JobTerms(
                 request.service(),
                 request.lease().toMillis(),
                 request.attempts(),
                 request.priority(),
                 request.key().orElse(""),
-                request.group().orElse(""));
+                request.group().orElse(""),
+                new TeamTerms(
+                        request.tenant().orElse(""),
+                        request.tags(),
+                        request.ifBusy(),
+                        request.maxDelay().orElse(Duration.ZERO).toMillis(),
+                        marksAttempts && request.hasChosenAttempts()));
     }
 
-    public static QueueRecord.Submit toRecord(JobRequest request, QueueContent content, Instant now) {
+    public static QueueRecord.Submit toRecord(QueueHost host, JobRequest request, QueueContent content, Instant now) {
+        requireSupported(host, request);
         long due = request.at()
                 .or(() -> request.delay().map(now::plus))
                 .filter(now::isBefore)
                 .map(Instant::toEpochMilli)
                 .orElse(0L);
         return new QueueRecord.Submit(
-                termsOf(request),
+                termsOf(request, host.hasSecondRules()),
                 due,
                 request.timeLimit().orElse(Duration.ZERO).toMillis(),
                 request.backoff().orElse(DEFAULT_BACKOFF).toMillis(),
@@ -61,10 +85,11 @@ public final class JobRequests {
 
     public static JobRequest fromRecord(QueueRecord.Submit record, HeldFiles files) {
         JobTerms terms = record.terms();
+        TeamTerms team = terms.team();
         JobRequest request = JobRequest.to(terms.service())
                 .content(QueueFiles.contentOf(record.content(), files, BoundedWaits.TIMEOUT))
                 .lease(Duration.ofMillis(terms.leaseMillis()))
-                .attempts(terms.attempts())
+                .ifBusy(team.ifBusy())
                 .priority(terms.priority())
                 .backoff(Duration.ofMillis(record.backoff()));
         request = record.content().file().isEmpty() ? request : request.inlineLimit(0);
@@ -72,6 +97,13 @@ public final class JobRequests {
         request = terms.group().isEmpty() ? request : request.group(terms.group());
         request = record.due() == 0 ? request : request.at(Instant.ofEpochMilli(record.due()));
         request = record.timeLimit() == 0 ? request : request.timeLimit(Duration.ofMillis(record.timeLimit()));
+        boolean hasOwnAttempts = team.hasChosenAttempts() || terms.attempts() != request.attempts();
+        request = hasOwnAttempts ? request.attempts(terms.attempts()) : request;
+        request = team.tenant().isEmpty() ? request : request.tenant(team.tenant());
+        request = team.maxDelay() == 0 ? request : request.maxDelay(Duration.ofMillis(team.maxDelay()));
+        for (Map.Entry<String, String> tag : team.tags().entrySet()) {
+            request = request.tag(tag.getKey(), tag.getValue());
+        }
         for (Map.Entry<String, String> header : record.headers().entrySet()) {
             request = request.header(header.getKey(), header.getValue());
         }

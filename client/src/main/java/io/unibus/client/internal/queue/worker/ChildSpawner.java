@@ -146,7 +146,7 @@ final class ChildSpawner {
                     attempt.job.id(),
                     attempt.token,
                     child.getKey(),
-                    JobRequests.toRecord(request.priority(priority), content, now)));
+                    JobRequests.toRecord(log.host(), request.priority(priority), content, now)));
         }
         return records;
     }
