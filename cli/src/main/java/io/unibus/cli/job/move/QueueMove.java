@@ -6,6 +6,7 @@ import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.ProblemException;
+import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
@@ -102,7 +103,11 @@ public final class QueueMove {
     public Outcome run(List<JobSchedule> confirmed) {
         Tally ofValues = new Tally("value");
         Tally ofSchedules = new Tally("schedule");
-        // The values come first, since the jobs of a moved schedule may read them.
+        // The pauses come first, or a moved schedule could start a job of a paused service.
+        old.jobs().stats().services().stream()
+                .filter(service -> service.pause().isPresent())
+                .forEach(service -> keepPaused(service.service()));
+        // The values come next, since the jobs of a moved schedule may read them.
         List<ValueInfo> values = valuesOf(old);
         values.forEach(value -> ofValues.attempt(value.name(), () -> copy(value.name())));
         ChainState chain = old.verify().orElseThrow().state();
@@ -118,6 +123,12 @@ public final class QueueMove {
                 });
         old.jobs().schedules().forEach(schedule -> ofSchedules.leave(schedule.name(), CHANGED));
         return new Outcome(ofValues.fates.values(), ofSchedules.fates.values());
+    }
+
+    private void keepPaused(String service) {
+        if (target.jobs().pause(service)) {
+            notices.accept("service " + service + " is paused in " + target.subject() + " too, until `unibus job resume`");
+        }
     }
 
     private static Optional<Throwable> refusalIn(Throwable failure) {
@@ -217,7 +228,7 @@ public final class QueueMove {
         if (original.next().isBefore(copy.next())) {
             String tick = old.id() + " " + original.next() + " " + original.name();
             String key = "missed-tick-" + UUID.nameUUIDFromBytes(tick.getBytes(StandardCharsets.UTF_8));
-            target.jobs().submit(request.key(key).at(original.next()));
+            target.jobs().submit(request.ifBusy(IfBusy.WAIT).key(key).at(original.next()));
         }
     }
 
@@ -276,6 +287,9 @@ public final class QueueMove {
                 job.group(),
                 job.timeLimit(),
                 job.backoff(),
-                job.headers());
+                job.headers(),
+                job.tenant(),
+                job.tags(),
+                job.ifBusy());
     }
 }

@@ -19,6 +19,7 @@ import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.BulkSubmitException;
+import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQueue;
@@ -245,7 +246,7 @@ public final class QueueSalvage implements JobSalvage {
                 var records = reader.readSubmissions(
                         part.stream().map(job -> job.source).toList());
                 List<JobHandle> handles = target.submitAll(part.stream()
-                        .map(job -> requestOf(job.source, records, job.due).key(keyOf(job)))
+                        .map(job -> requestOf(job.source, records, job.due).ifBusy(IfBusy.WAIT).key(keyOf(job)))
                         .toList());
                 for (int i = 0; i < part.size(); i++) {
                     copies.put(part.get(i).id.toString(), handles.get(i));
@@ -277,10 +278,10 @@ public final class QueueSalvage implements JobSalvage {
                 "the old queue has changed since it was read: stop the programs that use it, and try again");
     }
 
-    /** Returns the key of a copy. Keys belong to a submitter, so those of other members could collide. */
+    /** Returns the key of a copy. A key that binds only another submitter could collide. */
     private String keyOf(SalvageLedger.Job job) {
         String key = job.source.terms().key();
-        return !key.isEmpty() && job.source.submitter().equals(host.signer().endpoint()) ? key : KEY_PREFIX + job.id;
+        return !key.isEmpty() && (job.isKeyShared || job.source.submitter().equals(host.signer().endpoint())) ? key : KEY_PREFIX + job.id;
     }
 
     private JobRequest requestOf(JobSource source, Map<JobSource, QueueRecord.Submit> records, long due) {

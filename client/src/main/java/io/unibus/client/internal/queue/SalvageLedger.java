@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.JobSource;
+import io.unibus.client.internal.queue.ledger.JobUndo;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerState;
@@ -9,22 +10,27 @@ import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.ledger.MemberRoles;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.ledger.RecordRights;
+import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.job.IfBusy;
 import io.unibus.protocol.Endpoint;
-import io.unibus.protocol.MemberRole;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Estimates the jobs and schedules of a queue whose log has holes. Up to the first hole it is the ledger. After it, nobody can tell
@@ -38,6 +44,12 @@ final class SalvageLedger {
     /** The error of a job that seems open, but that a member has forgotten as a failed one. */
     private static final String FORGOTTEN = "forgotten";
 
+    /** The error of a job that seems to be skipped for another of its group, although a lost frame may have ended that one. */
+    private static final String SKIPPED = "skipped";
+
+    /** The error of a job that has undone its steps. */
+    private static final String UNDONE = "undone";
+
     /** An open or a failed job. */
     static final class Job {
         final BinaryId id;
@@ -47,6 +59,15 @@ final class SalvageLedger {
         int attempts;
         int maxAttempts;
         long evictedToken = -1;
+        boolean isKeyShared;
+        boolean hasRun;
+        boolean owesUndo;
+
+        /** True once it only undoes. It is then never open again, since its copy would go forward. */
+        boolean isUndoing;
+
+        /** The position of the last record that has shown it as open; 0 before the first hole. */
+        long seenAt;
 
         /** The code with which it has failed; empty while it is open. */
         String error = "";
@@ -59,7 +80,7 @@ final class SalvageLedger {
         }
 
         private Optional<BinaryId> key() {
-            return source.terms().keyOf(source.submitter());
+            return isKeyShared ? source.terms().sharedKey() : source.terms().keyOf(source.submitter());
         }
     }
 
@@ -81,7 +102,11 @@ final class SalvageLedger {
     private final Set<BinaryId> scheduleRecords = new HashSet<>();
 
     private final Set<String> lostSchedules = new TreeSet<>();
+    /** The open jobs of each service and group, oldest first. It may still list some that have ended. */
+    private final Map<List<String>, Deque<Job>> groups = new HashMap<>();
+
     private long lastPosition = -1;
+    private long afterLastHole;
     private long link;
 
     /** @param state that before the first hole */
@@ -95,7 +120,8 @@ final class SalvageLedger {
         state.valuesWith("").forEach(value -> values.put(value.name(), value));
         // The copy of a parent spawns its children anew.
         state.jobs().stream()
-                .filter(job -> !job.isCancelling() && job.origin().isEmpty())
+                .filter(job -> job.origin().isEmpty() || job.isUndoing())
+                .filter(job -> !job.isCancelling() || job.undo().stage() == JobUndo.Stage.OWED)
                 .forEach(this::adopt);
     }
 
@@ -104,9 +130,16 @@ final class SalvageLedger {
         job.due = known.isInWait() ? 0 : known.due();
         job.attempts = known.attempts() - (known.status() == LedgerJob.Status.RUNNING ? 1 : 0);
         job.maxAttempts = known.maxAttempts();
+        job.isKeyShared = known.isKeyShared();
+        job.hasRun = known.token() > 0;
+        job.owesUndo = known.undo().stage() == JobUndo.Stage.OWED;
         add(job);
         if (!known.isOpen()) {
             fail(job, known.code(), known.ended());
+        }
+        if (known.undo().hasBegun() || known.isCancelling()) {
+            beginUndo(job);
+            job.error = known.undo().stage() == JobUndo.Stage.FINISHED ? UNDONE : job.error;
         }
     }
 
@@ -139,6 +172,7 @@ final class SalvageLedger {
     void apply(QueueBatch batch, long position) {
         if (position != lastPosition + 1) {
             certainKeys.clear();
+            afterLastHole = position;
         }
         lastPosition = position;
         if (!members.mayWrite(batch.writer().sender(), Math.max(link, batch.link()))
@@ -208,17 +242,57 @@ final class SalvageLedger {
     }
 
     private void submit(Job job, long due) {
-        if (job.key().map(keys::get).orElse(0L) <= job.submitted) {
+        JobTerms terms = job.source.terms();
+        job.isKeyShared = members.hasSecondRules(link) && members.manages(job.source.submitter(), terms.service(), link);
+        List<BinaryId> taken = Stream.of(terms.keyOf(job.source.submitter()), terms.sharedKey())
+                .flatMap(Optional::stream)
+                .filter(key -> keys.getOrDefault(key, 0L) > job.submitted)
+                .toList();
+        Optional<Job> rival = rivalOf(job.source);
+        if (!taken.isEmpty()) {
+            listIfUncertain(job, KEY_TAKEN, taken.stream().anyMatch(certainKeys::contains));
+        } else if (rival.isPresent() && terms.team().ifBusy() == IfBusy.SKIP) {
+            listIfUncertain(job, SKIPPED, rival.get().seenAt >= afterLastHole);
+        } else {
+            rival.filter(old -> !old.hasRun && old.source.terms().team().ifBusy() == IfBusy.REPLACE)
+                    .ifPresent(old -> jobs.remove(old.id));
             job.due = due;
+            job.seenAt = lastPosition;
             add(job);
-        } else if (job.key().filter(certainKeys::contains).isEmpty()) {
-            job.error = KEY_TAKEN;
+        }
+    }
+
+    /** Lists a job that seems to be a duplicate as failed, unless no lost frame can have made it a job of its own. */
+    private void listIfUncertain(Job job, String code, boolean isCertain) {
+        if (!isCertain) {
+            job.error = code;
             jobs.put(job.id, job);
         }
     }
 
+    /** Returns the job that a new one skips or replaces, by the ledger's rule. */
+    private Optional<Job> rivalOf(JobSource next) {
+        if (next.terms().team().ifBusy() == IfBusy.WAIT) {
+            return Optional.empty();
+        }
+        Deque<Job> group = groupOf(next);
+        while (!group.isEmpty() && !(jobs.containsKey(group.getLast().id) && group.getLast().error.isEmpty())) {
+            group.removeLast();
+        }
+        return Optional.ofNullable(group.peekLast())
+                .filter(last -> members.areOneTeam(
+                        last.source.submitter(), next.submitter(), next.terms().service(), link));
+    }
+
+    private Deque<Job> groupOf(JobSource job) {
+        return groups.computeIfAbsent(List.of(job.terms().service(), job.terms().group()), first -> new ArrayDeque<>());
+    }
+
     private void add(Job job) {
         jobs.put(job.id, job);
+        if (!job.source.terms().group().isEmpty()) {
+            groupOf(job.source).add(job);
+        }
         keepKey(job, Long.MAX_VALUE);
     }
 
@@ -232,9 +306,27 @@ final class SalvageLedger {
         keepKey(job, time + maxAge);
     }
 
+    /** Lists a job as one whose undos are left to its users. */
+    private void beginUndo(Job job) {
+        job.isUndoing = true;
+        job.error = JobUndo.FAILED;
+    }
+
     /** Applies a record of a worker. A job that seems to have failed was retried in a lost frame. */
     private void note(QueueRecord.OfAttempt record, Job job, long time) {
-        if (job.error.equals(KEY_TAKEN)) { // it runs, so the earlier job with its key is gone
+        if (record instanceof QueueRecord.Undone) {
+            job.isUndoing = true;
+            fail(job, UNDONE, time);
+        }
+        if (job.isUndoing && !(record instanceof QueueRecord.Done)) {
+            return;
+        }
+        job.hasRun = true;
+        job.seenAt = lastPosition;
+        job.owesUndo |= record instanceof QueueRecord.OweUndo;
+        if (job.error.equals(SKIPPED)) {
+            reopen(job);
+        } else if (job.error.equals(KEY_TAKEN)) { // it runs, so the earlier job with its key is gone
             jobs.values().removeIf(other -> other.key().equals(job.key()));
             reopen(job);
         }
@@ -246,8 +338,12 @@ final class SalvageLedger {
         } else if (record instanceof QueueRecord.Fail fail && fail.token() != job.evictedToken) {
             reopen(job);
             job.due = fail.due();
-            if (++job.attempts >= job.maxAttempts || fail.isFinal()) {
+            boolean hasAnother = fail.addsAttempt() && !job.source.terms().team().hasChosenAttempts();
+            if ((++job.attempts >= job.maxAttempts && !hasAnother) || fail.isFinal()) {
                 fail(job, fail.code(), time);
+                if (job.owesUndo) {
+                    beginUndo(job);
+                }
             }
         } else if (record instanceof QueueRecord.Release release && release.token() != job.evictedToken) {
             reopen(job);
@@ -269,15 +365,22 @@ final class SalvageLedger {
     }
 
     private void control(QueueRecord.Control record, Job job) {
-        if (record instanceof QueueRecord.Retry) {
+        boolean isOpen = job.error.isEmpty();
+        if (record instanceof QueueRecord.Retry && !job.isUndoing) {
             reopen(job);
             job.maxAttempts = job.attempts + job.source.terms().attempts(); // its last failure may be lost
-        } else if (job.error.isEmpty() == (record instanceof QueueRecord.Cancel)) {
+        } else if (record instanceof QueueRecord.Cancel && isOpen && job.owesUndo) {
+            beginUndo(job);
+        } else if ((record instanceof QueueRecord.Cancel && isOpen)
+                || (record instanceof QueueRecord.ForceCancel && (isOpen || job.isUndoing))
+                || (record instanceof QueueRecord.Forget && !isOpen)) {
             jobs.remove(job.id);
             keepKey(job, 0);
         } else if (record instanceof QueueRecord.Forget) {
             job.error = FORGOTTEN;
             keepKey(job, 0);
+        } else if (record instanceof QueueRecord.RunNow) {
+            job.due = 0;
         }
     }
 
@@ -291,14 +394,14 @@ final class SalvageLedger {
                 && tick.next() > tick.time()) {
             if (members.rightsOf(old.source().submitter(), link)
                     .mayCall(old.source().terms().service())) {
-                add(new Job(tick.job(), old.source(), tick.time()));
+                submit(new Job(tick.job(), old.source(), tick.time()), 0);
             }
             put(new LedgerSchedule(old.name(), old.cron(), old.zone(), tick.next(), old.source()));
         }
     }
 
     private boolean controls(Endpoint sender, JobSource source) {
-        return source.submitter().equals(sender) || members.roleOf(sender, link).equals(Optional.of(MemberRole.OWNER));
+        return source.submitter().equals(sender) || members.manages(sender, source.terms().service(), link);
     }
 
     private boolean mayReplace(Endpoint sender, String schedule) {

@@ -12,7 +12,9 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.job.IfBusy;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
@@ -33,6 +35,7 @@ final class SalvageLedgerTest {
     private static final long NOW = 1_000;
     private static final QueueContent CONTENT = new QueueContent(MessageType.TEXT, new byte[0]);
 
+    private boolean hasSecondRules;
     private final MemberRoles members = new MemberRoles() {
         @Override
         public Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
@@ -42,6 +45,11 @@ final class SalvageLedgerTest {
         @Override
         public boolean hasFlows(long link) {
             return true;
+        }
+
+        @Override
+        public boolean hasSecondRules(long link) {
+            return hasSecondRules;
         }
     };
     private final SalvageLedger ledger = new SalvageLedger(
@@ -123,6 +131,54 @@ final class SalvageLedgerTest {
         write(ALICE, new QueueRecord.Forget(forgotten));
 
         assertThat(ledger.jobs()).map(job -> job.error).containsExactly("", "forgotten");
+    }
+
+    private BinaryId submit(IfBusy choice) {
+        hasSecondRules = true;
+        JobTerms terms = new JobTerms("work", 30_000, 2, 0, "", "doc", new TeamTerms("", Map.of(), choice, 0, false));
+        return write(ALICE, new QueueRecord.Submit(terms, 0, 0, 1, Map.of(), CONTENT)).ids().get(0);
+    }
+
+    @Test
+    void replacedAndSkippedJobsAreNotRevived() {
+        submit(IfBusy.REPLACE);
+        BinaryId last = submit(IfBusy.REPLACE);
+        submit(IfBusy.SKIP);
+
+        assertThat(ledger.jobs()).map(job -> job.id).containsExactly(last);
+    }
+
+    @Test
+    void jobThatMayNotHaveBeenSkippedIsListedAndOpensOnceItRuns() {
+        submit(IfBusy.SKIP);
+        position++;
+        BinaryId second = submit(IfBusy.SKIP);
+        assertThat(ledger.jobs()).map(job -> job.error).containsExactly("", "skipped");
+
+        write(BOB, new QueueRecord.Progress(second, 1, "half"));
+        assertThat(ledger.jobs()).map(job -> job.error).containsExactly("", "");
+    }
+
+    @Test
+    void jobThatHasBegunToUndoIsNeverOpenAgain() {
+        BinaryId id = submit(IfBusy.WAIT);
+        write(BOB, new QueueRecord.OweUndo(id, 1));
+        write(BOB, new QueueRecord.Cancel(id));
+        write(BOB, new QueueRecord.Release(id, 2, 0));
+        write(ALICE, new QueueRecord.Retry(id));
+        assertThat(ledger.jobs()).map(job -> job.error).containsExactly("undo-failed");
+
+        write(BOB, new QueueRecord.Undone(id, 3, true));
+        assertThat(ledger.jobs()).map(job -> job.error).containsExactly("undone");
+    }
+
+    @Test
+    void managersShareTheirKeys() {
+        hasSecondRules = true;
+        write(ALICE, job("key"));
+        write(BOB, job("key"));
+
+        assertThat(ledger.jobs()).hasSize(1);
     }
 
     @Test

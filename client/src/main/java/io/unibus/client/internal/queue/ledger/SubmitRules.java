@@ -49,7 +49,7 @@ final class SubmitRules {
         LedgerJob job =
                 new LedgerJob(id, source, "", replaced.map(LedgerJob::submitted).orElse(now));
         boolean hasKey = !record.terms().key().isEmpty();
-        job.isKeyShared = hasKey && state.hasSecondRules && manages(sender, source);
+        job.isKeyShared = hasKey && state.hasSecondRules && members.manages(sender, record.terms().service(), state.link);
         isFull = isFull || !fits(job) || (hasKey && !state.makeSpaceForKey(now));
         if (isFull) {
             return RecordVerdict.FULL;
@@ -72,7 +72,7 @@ final class SubmitRules {
         return keys.stream().flatMap(key -> state.jobOfKey(key).stream()).findFirst();
     }
 
-    /** Returns the youngest job of the group of a new one that has this option. A guest and the team never act on each other's. */
+    /** Returns the youngest job of the group of a new one that has this option. */
     private Optional<LedgerJob> rivalOf(JobSource next, IfBusy option) {
         if (next.terms().team().ifBusy() != option) {
             return Optional.empty();
@@ -80,17 +80,12 @@ final class SubmitRules {
         return Optional.ofNullable(state.services.get(next.terms().service()))
                 .flatMap(service -> service.lastOf(next.terms().group()))
                 .filter(last -> !last.isStopping())
-                .filter(last -> last.source().submitter().equals(next.submitter())
-                        || (manages(last.source().submitter(), next) && manages(next.submitter(), next)));
+                .filter(last -> members.areOneTeam(last.source().submitter(), next.submitter(), next.terms().service(), state.link));
     }
 
     /** Returns false also for a job with a signal, which its successor would lack. */
     private static boolean isReplaceable(LedgerJob job) {
         return job.token == 0 && job.terms().team().ifBusy() == IfBusy.REPLACE && job.flow.isEmpty();
-    }
-
-    private boolean manages(Endpoint member, JobSource job) {
-        return members.manages(member, job.terms().service(), state.link);
     }
 
     private boolean isKnown(BinaryId job) {

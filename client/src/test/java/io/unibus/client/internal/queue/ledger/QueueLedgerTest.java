@@ -102,7 +102,7 @@ final class QueueLedgerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     void decodedLedgerBehavesAsItsAuthor(long seed) {
         Random random = new Random(seed);
         RandomBatches batches = new RandomBatches(log, random);
@@ -111,7 +111,9 @@ final class QueueLedgerTest {
             log.frame = new byte[random.nextInt(50_000)];
             log.link = position < 1_500 ? 1 : 1 + random.nextInt(2);
             log.link = seed > 4 && position > 300 ? TestLog.FLOWS : log.link;
-            if (seed > 8 && position > 600) { // some writers have not heard of the last resize
+            if (seed > 12 && position > 500) { // some writers have not heard of the upgrade
+ log.link = random.nextInt(10) == 0 ? TestLog.FLOWS : TestLog.SECOND_RULES;
+ } else if (seed > 8 && position > 600) { // some writers have not heard of the last resize
                 log.link = TestLog.RESIZED + position / 100 - 6 - random.nextInt(2);
             }
             QueueBatch batch = batches.next();

@@ -5,7 +5,11 @@ import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.StartLimit;
+import io.unibus.client.internal.queue.record.TeamTerms;
+import io.unibus.client.internal.queue.record.TenantLimits;
 import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.job.IfBusy;
 import io.unibus.protocol.frame.MessageType;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,22 +54,59 @@ final class RandomBatches {
         List<LedgerJob> held = jobs.stream()
                 .filter(log.state().writer(writer).held()::contains)
                 .toList();
+        if (hasSecondRules() && !jobs.isEmpty() && oneIn(4)) {
+            return ofSecondRules(oneOf(held.isEmpty() || oneIn(4) ? jobs : held));
+        }
         if (log.link >= TestLog.FLOWS && !jobs.isEmpty() && oneIn(3)) {
             return ofFlows(oneOf(held.isEmpty() || oneIn(4) ? jobs : held));
         }
         return switch (jobs.isEmpty() ? 0 : random.nextInt(10)) {
-            case 0 -> submit(oneIn(2) ? "key " + random.nextInt(20) : "");
+            case 0 -> hasSecondRules() && oneIn(3) ? ifBusy(oneOf(List.of(IfBusy.SKIP, IfBusy.REPLACE))) : submit(oneIn(2) ? "key " + random.nextInt(20) : "");
             case 1, 2 ->
                 new QueueRecord.Take(
                         oneOf(SERVICES),
                         1 + random.nextInt(4),
                         oneIn(4) ? Set.of(oneOf(WRITERS).sender()) : Set.of(),
                         random.nextInt(4),
-                        oneOf(List.of(1_000, 5_000, 600_000)));
+                        oneOf(List.of(1_000, 5_000, 600_000)),
+ hasSecondRules() && oneIn(2) ? tenantLimits() : TenantLimits.NONE);
             case 3, 4, 5 -> ofAttempt(oneOf(held.isEmpty() ? jobs : held));
             case 6, 7, 8 -> ofAnybody(oneOf(jobs));
             default -> oneIn(10) ? new QueueRecord.Sweep() : ofSchedule(oneOf(NAMES));
         };
+    }
+
+    private boolean hasSecondRules() {
+        return log.link >= TestLog.SECOND_RULES;
+    }
+
+    private TenantLimits tenantLimits() {
+        return new TenantLimits(random.nextInt(3), new StartLimit(random.nextInt(3), oneOf(List.of(1_000, 600_000))));
+    }
+
+    private QueueRecord ofSecondRules(LedgerJob job) {
+        if (job.isUndoing() && oneIn(2)) {
+            return new QueueRecord.Undone(job.id(), job.token(), !oneIn(4));
+        }
+        return switch (random.nextInt(12)) {
+            case 0 -> new QueueRecord.RunNow(job.id());
+            case 1 -> new QueueRecord.AcceptPath(job.id());
+            case 2 -> new QueueRecord.ForceCancel(job.id());
+            case 3 -> new QueueRecord.Pause(oneOf(SERVICES), oneIn(5));
+            case 4 -> new QueueRecord.Fail(job.id(), job.token(), "failed", "", false, due(), true);
+            case 5 -> new QueueRecord.Undone(job.id(), job.token(), true);
+            case 6, 7 -> submit("");
+            default -> new QueueRecord.OweUndo(job.id(), job.token());
+        };
+    }
+
+    private QueueRecord.Submit ifBusy(IfBusy choice) {
+        long maxDelay = choice == IfBusy.REPLACE ? random.nextInt(3) * 3_000L : 0;
+        return TestLog.job(oneOf(NAMES), due(), new TeamTerms(tenant(), Map.of(), choice, maxDelay, false));
+    }
+
+    private String tenant() {
+        return oneIn(4) ? "" : oneOf(NAMES);
     }
 
     private QueueRecord ofFlows(LedgerJob job) {
@@ -115,7 +156,7 @@ final class RandomBatches {
     private QueueRecord ofSchedule(String name) {
         LedgerSchedule old = log.state().schedules().get(name);
         if (old == null || oneIn(3)) {
-            return new QueueRecord.Schedule(name, oneOf(List.of("* * * * *", "0 9 * * *")), "UTC", submit(""));
+            return new QueueRecord.Schedule(name, oneOf(List.of("* * * * *", "0 9 * * *")), "UTC", hasSecondRules() && oneIn(2) ? ifBusy(IfBusy.SKIP) : submit(""));
         }
         return oneIn(4)
                 ? new QueueRecord.Unschedule(name)
@@ -129,7 +170,8 @@ final class RandomBatches {
                 1 + random.nextInt(3),
                 random.nextInt(3) - 1,
                 key,
-                oneIn(3) ? oneOf(NAMES) : "");
+                oneIn(3) ? oneOf(NAMES) : "",
+ hasSecondRules() ? new TeamTerms(tenant(), oneIn(3) ? Map.of("order", oneOf(NAMES)) : Map.of(), IfBusy.WAIT, 0, oneIn(3)) : TeamTerms.NONE);
         return new QueueRecord.Submit(terms, due(), 0, 1_000, Map.of(), content());
     }
 

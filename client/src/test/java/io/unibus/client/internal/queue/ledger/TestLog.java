@@ -9,10 +9,12 @@ import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
+import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.chain.TestPeer;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
@@ -36,6 +38,11 @@ final class TestLog {
     /** The first of the links that each add a MiB, and that halve and double the age by turns. */
     static final long RESIZED = 10;
 
+    /** The first link with the second rules. It has the limits of the first link. From then on, {@link #GUEST} may only call. */
+    static final long SECOND_RULES = 100;
+
+    static final WriterId GUEST = new WriterId(new TestPeer("guest").endpoint, 4);
+
     private static final MemberRoles ROLES = new MemberRoles() {
         @Override
         public Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
@@ -48,8 +55,20 @@ final class TestLog {
         }
 
         @Override
+        public boolean hasSecondRules(long link) {
+            return link >= SECOND_RULES;
+        }
+
+        @Override
+        public MemberRights rightsOf(Endpoint endpoint, long link) {
+            return hasSecondRules(link) && endpoint.equals(GUEST.sender())
+                    ? MemberRights.parse("call")
+                    : MemberRights.ALL;
+        }
+
+        @Override
         public Optional<HistoryPolicy> resizedLimits(long link) {
-            return link < RESIZED
+            return link < RESIZED || hasSecondRules(link)
                     ? Optional.empty()
                     : Optional.of(new HistoryPolicy(
                             Duration.ofMinutes(link % 2 == 0 ? 30 : 120),
@@ -70,6 +89,21 @@ final class TestLog {
         return link == 2 && endpoint.equals(CAROL.sender())
                 ? Optional.empty()
                 : Optional.of(endpoint.equals(ALICE.sender()) ? MemberRole.OWNER : MemberRole.MEMBER);
+    }
+
+    static TestLog withSecondRules() {
+        TestLog log = new TestLog();
+        log.link = SECOND_RULES;
+        return log;
+    }
+
+    static QueueRecord.Submit job(String group, long due, TeamTerms team) {
+        return new QueueRecord.Submit(new JobTerms("work", 30_000, 2, 0, "", group, team), due, 0, 1_000, Map.of(), CONTENT);
+    }
+
+    /** Goes on from the encoding of the present state, as a new reader does. */
+    void restart() {
+        ledger = decode(sweep().state());
     }
 
     static QueueLedger decode(byte[] state) {
