@@ -132,13 +132,14 @@ paths:
           description: |
             The room id or the subject is in use, or the id was that of a deleted room: `room-exists`, `subject-taken`. The
             histories of all rooms would exceed their limit: `history-full`. Those of the caller, or its rooms, would: `user-limit`.
+            A node of the cluster is not known to read the link of a new queue: `nodes-outdated`.
           content:
             application/problem+json:
               schema:
                 title: CreateRoomConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [room-exists, subject-taken, history-full, user-limit] } }
+                  - properties: { code: { enum: [room-exists, subject-taken, history-full, user-limit, nodes-outdated] } }
         "413": { $ref: "#/components/responses/BodyTooLarge" }
         "415": { $ref: "#/components/responses/ContentCoded" }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
@@ -358,7 +359,7 @@ paths:
             The room does not have the state that the request expects. `epoch-conflict` (with `current_epoch`), `chain-conflict` (the link does
             not follow the last one, which is in `head`), `last-owner` (`remove` names all owners), `room-not-encrypted`,
             `user-limit` (the owner to whom the room would pass cannot take it). A link that raises the limits of the history can also get
-            `history-full` and `user-limit`, and `nodes-outdated` while a node of the cluster is not known to support that.
+            `history-full` and `user-limit`, and `nodes-outdated` while a node of the cluster is not known to support that. The upgrade of a queue can get the last too.
           content:
             application/problem+json:
               schema:

@@ -40,7 +40,8 @@ final class ForgedLinks {
                 Optional.empty(),
                 before.rights(),
                 before.link().content().isResized(),
-                before.link().content().rules());
+                before.link().content().rules(),
+                Optional.empty());
         return RoomLink.sign(content, signer::sign);
     }
 
@@ -70,7 +71,8 @@ final class ForgedLinks {
                         content.previousKey(),
                         content.rights(),
                         content.isResized(),
-                        content.rules()),
+                        content.rules(),
+                        content.promoted()),
                 author::sign);
     }
 

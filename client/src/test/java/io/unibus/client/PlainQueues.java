@@ -20,6 +20,7 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Creates queues as releases up to 0.7.0 did by default: no link has a table of rights, so they lack children, signals and values. */
 public final class PlainQueues {
@@ -71,6 +72,14 @@ public final class PlainQueues {
                             Optional.of(chain.link().encoded())));
         }
         return room;
+    }
+
+    /** Creates a queue as {@code room create --flows} of 0.7.0 did. The workers of that release can use no newer one. */
+    public static BusRoom createWithFlows(UnibusClient client, Identity owner, HistoryPolicy limits) {
+        String subject = "released." + UUID.randomUUID();
+        BusRoom queue = client.room(create(client.controlPlane(), owner, subject, limits, Map.of()));
+        queue.rekey();
+        return queue;
     }
 
     private static ChainState sign(LinkDraft draft, Identity owner) {

@@ -47,7 +47,16 @@ final class DrillJobs implements AutoCloseable {
 
     /** Creates the queue, invites both peers, and starts them. The worker has to learn all nodes but the first. */
     void begin() {
-        site.admin.type("unibus room create --queue " + QUEUE);
+        beginWith("unibus");
+    }
+
+    /** Begins in a queue that a release creates, and that its nodes and peers can therefore use. */
+    void beginInQueueOf(Path release) {
+        beginWith("UNIBUS_JAR='%1$s/node/target/unibus.jar' '%1$s/bin/unibus'".formatted(release));
+    }
+
+    private void beginWith(String creator) {
+        site.admin.type(creator + " room create --queue " + QUEUE);
         site.submitter.type("touch confirmed");
         site.worker.type("touch runs");
         site.invite(site.worker, "worker", QUEUE);

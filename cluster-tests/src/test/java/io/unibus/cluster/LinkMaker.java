@@ -115,7 +115,8 @@ final class LinkMaker {
                 Optional.empty(),
                 before.rights(),
                 before.link().content().isResized(),
-                before.link().content().rules());
+                before.link().content().rules(),
+                Optional.empty());
         return RoomChange.of(RoomLink.sign(content, author::sign), keys);
     }
 

@@ -63,7 +63,7 @@ final class MaintenanceDrillIT {
         try (DrillSite site = new DrillSite(scenario);
                 DrillJobs jobs = new DrillJobs(site)) {
             site.start(nodes);
-            jobs.begin();
+            jobs.beginInQueueOf(release);
             site.hostsInService().forEach(host -> host.download(release, "OLD.deb"));
 
             Drill drill = new Drill(site, "upgrade.md", "Go back in place");

@@ -21,7 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that a cluster remembers which records all its nodes read. A resize needs the level of 0.7.0. */
+/** Tests that a cluster remembers which records all its nodes read. A resize needs the level of 0.7.0, and an upgraded queue the next. */
 final class RecordLevelIT {
     private static final int OWN_LEVEL = RecordKind.levelOf(RecordKind.KNOWN);
     private static final String RELEASE_0_6 = "7a975587";
@@ -48,14 +48,8 @@ final class RecordLevelIT {
         Path older = ReleasedTree.ofCommit(scenario.unibus(), RELEASE_0_6).resolve("node/target/unibus.jar");
         Cluster cluster = start();
         ClusterNode third = cluster.node(3);
-        String name = Await.value("the status", HangLimit.DURATION, third::status)
-                .object("cluster")
-                .orElseThrow()
-                .requiredString("name");
-        third.option("--cluster-name", name); // as the manual says for going back
 
-        third.stop();
-        third.install(older).restart();
+        goBack(third, older);
         awaitRemembered(cluster.others(third), RecordKind.RESIZES.level() - 1);
         cutPowerAndStartTwo(cluster);
         assertThatExceptionOfType(ProblemException.class)
@@ -70,6 +64,48 @@ final class RecordLevelIT {
 
         assertThat(third.process().awaitExit(ClusterNode.START_LIMIT)).isEqualTo(78);
         assertThat(third.log()).contains("unknown field resized", "run the version of unibus that wrote it");
+    }
+
+    @Test
+    void queueGetsTheSecondRulesOnlyWhenNoNodeIsOfTheLastRelease() {
+        Path released = ReleasedTree.provide(scenario.unibus()).resolve("node/target/unibus.jar");
+        Cluster cluster = start();
+        ClusterNode third = cluster.node(3);
+        goBack(third, released);
+        awaitRemembered(cluster.others(third), RecordKind.QUEUE_RULES.level() - 1);
+
+        try (UnibusClient client = connect(cluster)) {
+            BusRoom queue = Retries.value(
+                    "a queue", () -> client.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(SMALL)));
+            assertThat(queue.verify().orElseThrow().state().link().content().version())
+                    .isEqualTo(2);
+            assertThatExceptionOfType(ProblemException.class)
+                    .isThrownBy(queue::upgradeRules)
+                    .matches(refusal -> refusal.hasCode("nodes-outdated"));
+
+            third.stop();
+            third.install(Unibus.jar()).restart();
+            awaitRemembered(cluster.nodes(), OWN_LEVEL);
+            Retries.value("the upgrade", () -> {
+                queue.upgradeRules();
+                return queue;
+            });
+        }
+        third.stop();
+        third.install(released).start();
+
+        assertThat(third.process().awaitExit(ClusterNode.START_LIMIT)).isEqualTo(78);
+        assertThat(third.log()).contains("unknown field link_version", "run the version of unibus that wrote it");
+    }
+
+    private static void goBack(ClusterNode node, Path jar) {
+        String name = Await.value("the status", HangLimit.DURATION, node::status)
+                .object("cluster")
+                .orElseThrow()
+                .requiredString("name");
+        node.option("--cluster-name", name); // as the manual says for going back
+        node.stop();
+        node.install(jar).restart();
     }
 
     private Cluster start() {
@@ -107,13 +143,17 @@ final class RecordLevelIT {
         returning.forEach(ClusterNode::awaitReady);
     }
 
-    private HistoryPolicy resizeANewRoom(Cluster cluster) {
-        try (UnibusClient client = Retries.value(
+    private UnibusClient connect(Cluster cluster) {
+        return Retries.value(
                 "a connection",
                 () -> UnibusClient.builder(cluster.node(1).url())
                         .identity(admin)
                         .stateless()
-                        .connect())) {
+                        .connect());
+    }
+
+    private HistoryPolicy resizeANewRoom(Cluster cluster) {
+        try (UnibusClient client = connect(cluster)) {
             BusRoom room = Retries.value(
                     "a room", () -> client.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(SMALL)));
             return Retries.value("the resize", () -> room.resize(present -> LARGER));

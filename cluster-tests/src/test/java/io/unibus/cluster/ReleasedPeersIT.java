@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import com.sun.net.httpserver.HttpServer;
+import io.unibus.client.Identity;
+import io.unibus.protocol.JsonObject;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -56,6 +59,78 @@ final class ReleasedPeersIT {
         assertAllPasses(/* isWorkerReleased= */ false);
     }
 
+    @Test
+    void forgottenWorkerStopsAtAnUpgradeAndItsJobsGoOn() throws Exception {
+        Team team = meet(/* isWorkerReleased= */ true);
+        createQueue(team, team.worker);
+        String running = team.worker.run("job submit work shout --lease 5s", "running");
+        String waiting = team.worker.run("job submit work shout --key waiting", "waiting");
+        Path begun = scenario.directory("begun");
+        try (Running old = team.worker.start(
+                "serve work shout --jobs --concurrency 1 -- sh -c", "touch \"$0\"; exec sleep 600", begun.toString())) {
+            Await.until("the start of the job", HangLimit.DURATION, () -> Files.exists(begun));
+
+            team.caller.run("room upgrade work", "");
+
+            old.await("use a newer unibus");
+            Await.until("the end of the worker", HangLimit.DURATION, () -> !old.process.isAlive());
+            assertThat(old.process.exitValue()).isNotZero();
+        }
+        Unibus.Result refused = team.worker.attempt("job submit work shout", "refused");
+        assertThat(refused.errors()).contains("use a newer unibus");
+        assertThat(refused.exitCode()).isNotZero();
+        team.worker.run("send team --wait", "", "other rooms still work");
+
+        try (Running service = team.caller.start("serve work shout --jobs -- tr a-z A-Z")) {
+            service.await("shout");
+            assertThat(team.caller.run("job result work " + running.strip(), ""))
+                    .isEqualTo("RUNNING");
+            assertThat(team.caller.run("job result work " + waiting.strip(), ""))
+                    .isEqualTo("WAITING");
+        }
+    }
+
+    @Test
+    void queueOnANodeOfTheLastReleaseWaitsForItsUpgradeAfterWhichThatNodeRefusesTheData() throws Exception {
+        String release = ReleasedTree.provide(scenario.unibus()) + "/node/target/unibus.jar";
+        Path data = scenario.directory("data");
+        Member owner = new Member("owner", Unibus.root());
+        Path seed = owner.home.resolve("seed");
+        Identity.create(seed);
+        String[] onNode = {"--identity=" + seed, "--data-dir=" + data};
+        Supplier<NodeProcess.Builder> aNode = () -> scenario.aNode().in(data).with("--bus-auth", "off");
+        NodeProcess old = aNode.get().environment("UNIBUS_JAR", release).start();
+        assertThat(old.awaitReady().version()).isEqualTo(ReleasedTree.VERSION);
+
+        assertThat(owner.attempt("room create work --queue", "", onNode).errors())
+                .contains("unibus room upgrade work");
+        owner.run("job submit work shout", "early", onNode);
+        assertThat(owner.attempt("room upgrade work", "", onNode).errors()).contains("(nodes-outdated)");
+
+        old.stop();
+        NodeProcess upgraded = aNode.get().start();
+        upgraded.awaitReady();
+        assertThat(owner.run("room upgrade work", "", onNode)).contains("now has");
+        assertThat(owner.run("job list work", "", onNode)).contains("shout");
+
+        upgraded.stop();
+        scenario.expectError("schema has version 11");
+        NodeProcess back = aNode.get().environment("UNIBUS_JAR", release).start();
+        assertThat(back.awaitExit(HangLimit.DURATION)).isEqualTo(78);
+        assertThat(back.log()).contains("start it with a newer unibus");
+    }
+
+    /** Lets the member of the last release create the queue {@code work}, of which both are owners. That release reads no newer one. */
+    private static void createQueue(Team team, Member released) throws IOException {
+        Member other = released.equals(team.worker) ? team.caller : team.worker;
+        String user = team.worker.run("user show " + other.name + " --json --profile default", "");
+        released.run("room create work --queue --name " + released.name, "");
+        released.run(
+                "room invite work --owner --name " + other.name,
+                "",
+                JsonObject.parse(user.getBytes(UTF_8)).requiredString("endpoint"));
+    }
+
     private void assertAllPasses(boolean isWorkerReleased) throws Exception {
         Team team = meet(isWorkerReleased);
 
@@ -64,7 +139,10 @@ final class ReleasedPeersIT {
         assertMcpPassesOverStdio(team.worker, team.caller);
         assertMcpPassesOverHttp(team.worker, team.caller);
         assertFilesPass(team.worker, team.caller);
+        Member released = isWorkerReleased ? team.worker : team.caller;
+        createQueue(team, released);
         assertQueuePasses(team.worker, team.caller);
+        released.run("room upgrade work", "");
         assertFlowPasses(team.worker, team.caller);
         assertQuestionPasses(team.worker, team.caller);
     }
@@ -132,10 +210,6 @@ final class ReleasedPeersIT {
     }
 
     private static void assertQueuePasses(Member worker, Member caller) throws IOException {
-        worker.run("room create work --name worker --queue", "");
-        try (Running invite = worker.start("invite work --name caller")) {
-            caller.run("join", invite.await("unibus1\\S+\\n"));
-        }
         String early = caller.run("job submit work shout --key early --priority 5 --group one", "before the worker");
         caller.run("job schedule work leap report sales --cron", "", "0 9 29 2 *");
         try (Running service = worker.start("serve work shout --jobs -- tr a-z A-Z")) {
@@ -152,11 +226,10 @@ final class ReleasedPeersIT {
         assertThat(worker.run("job schedules work --json", "")).contains("leap", "0 9 29 2 *");
     }
 
-    /** Upgrades the queue {@code work}. The parent runs in one version, while its child and its signal come from the other. */
+    /** Runs a parent in one version, while its child and its signal come from the other. */
     private static void assertFlowPasses(Member worker, Member caller) throws IOException {
         String script =
                 "export UNIBUS_JAR=\"$1\"; \"$0\" job spawn page read tide && \"$0\" job join page && \"$0\" job wait go";
-        worker.run("room upgrade work", "");
         caller.run("value put work model small", "");
         String parent = caller.run("job submit work report", "").strip();
         caller.run("job signal work " + parent + " go yes", "");
@@ -261,10 +334,12 @@ final class ReleasedPeersIT {
 
     /** A member with a profile of its own, who runs the commands of one source tree. */
     private final class Member {
+        private final String name;
         private final Path home;
         private final Path tree;
 
         Member(String name, Path tree) throws IOException {
+            this.name = name;
             this.home = Files.createDirectory(scenario.directory(name));
             this.tree = tree;
         }

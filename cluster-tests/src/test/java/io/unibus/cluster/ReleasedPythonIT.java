@@ -27,6 +27,14 @@ final class ReleasedPythonIT {
             "test_holds.py job.answer(\"yes\")",
             "test_questions.py job.answer(\"no\")");
 
+    /** The lines in which a member with all rights cannot cancel the job of another. In a new queue, it is a manager. */
+    private static final String REFUSED_CANCEL = """
+                    with self.assertRaises(unibus.UnibusError) as refused:
+                        await found.cancel()
+                    self.assertEqual((refused.exception.code, str(refused.exception).count("job-not-yours")), \
+            ("job-not-yours", 1), refused.exception)
+            """;
+
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -39,6 +47,7 @@ final class ReleasedPythonIT {
         leaveOut(library, WITH_A_PLAIN_QUEUE);
         ReleasedTree.replaceOnce( // a client without a home needs a place for its state
                 library.resolve("tests/test_deployment.py"), "TMPDIR=temporary", "XDG_STATE_HOME=temporary");
+        ReleasedTree.replaceOnce(library.resolve("tests/test_queues.py"), REFUSED_CANCEL, "");
         for (String call : WITH_AN_UNNAMED_QUESTION) {
             String[] words = call.split(" ", 2);
             ReleasedTree.replaceOnce(

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ResizeCrashIT {
     private static final HistoryPolicy BEFORE = new HistoryPolicy(Duration.ofHours(1), 2 << 20);
     private static final HistoryPolicy AFTER = new HistoryPolicy(Duration.ofHours(1), 32 << 20);
-    private static final int SCHEMA_WITH_RESIZES = 10;
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -125,8 +124,8 @@ final class ResizeCrashIT {
         Await.until("the commit", HangLimit.DURATION, () -> {
             try (Connection database = openDatabase();
                     Statement statement = database.createStatement();
-                    ResultSet version = statement.executeQuery("PRAGMA user_version")) {
-                return version.next() && version.getInt(1) == SCHEMA_WITH_RESIZES;
+                    ResultSet size = statement.executeQuery("SELECT history_bytes FROM rooms")) {
+                return size.next() && size.getLong(1) == AFTER.maxBytes();
             } catch (SQLException e) {
                 throw new IllegalStateException(e);
             }

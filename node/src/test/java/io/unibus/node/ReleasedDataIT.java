@@ -65,6 +65,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -474,6 +475,37 @@ final class ReleasedDataIT {
 
         try (TestNode node = TestNode.start(restored, Map.of())) {
             assertResizeHolds(fixture, node);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.3, sqlite, 1", "0.4, kv, 2", "0.5, sqlite, 3", "0.6, kv, 3", "0.7, sqlite, 4", "0.7, kv, 4"})
+    void upgradedQueuesFinishTheJobsThatWaited(String version, String store, int kinds) throws IOException {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+        List<String> queues = List.of("team.queue", "team.flows", "team.shop", "team.resized")
+                .subList(0, kinds);
+
+        try (TestNode node = fixture.startNode()) {
+            String asAlice = " --url " + node.http() + " --identity " + fixture.seed("alice");
+            queues.forEach(queue ->
+                    assertThat(run("room upgrade " + queue + asAlice)).contains("now has"));
+
+            assertQueueContinues(fixture, node);
+            List.<BiConsumer<ReleaseFixture, TestNode>>of(
+                            ReleasedDataIT::assertFlowContinues,
+                            ReleasedDataIT::assertShopContinues,
+                            ReleasedDataIT::assertResizeHolds)
+                    .subList(0, kinds - 1)
+                    .forEach(check -> check.accept(fixture, node));
+            try (UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
+                assertThat(queues)
+                        .map(queue -> bob.room(queue)
+                                .jobs()
+                                .submit(JobRequest.to("nobody").tenant("acme"))
+                                .details()
+                                .tenant())
+                        .containsOnly(Optional.of("acme"));
+            }
         }
     }
 

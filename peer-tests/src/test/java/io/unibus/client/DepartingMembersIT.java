@@ -131,7 +131,7 @@ final class DepartingMembersIT {
     }
 
     @Test
-    void acceptedRollbackRepeatsTheUpgradeOfAQueueThatARestoreHasLost() {
+    void acceptedRollbackRestoresTheFlowsOfAQueueAndNamesItsLostUpgrade() {
         start("data", Map.of());
         Identity alice = addUsers("alice");
         PlainQueues.create(
@@ -139,6 +139,7 @@ final class DepartingMembersIT {
         Path backup = directory.resolve("backup.unibus");
         onHost("snapshot export " + backup);
         as("alice", "room upgrade jobs");
+        as("alice", "room allow jobs --members-may read,call,manage");
         as("alice", "room create later");
 
         node.close();
@@ -146,9 +147,12 @@ final class DepartingMembersIT {
         onHost("snapshot import " + backup);
         start("restored", Map.of());
 
-        assertThat(as("alice", "room accept-rollback --yes --all").out()).containsOnlyOnce("has a new key");
+        CommandRun accepted = as("alice", "room accept-rollback --yes --all");
+        assertThat(accepted.out()).containsOnlyOnce("has a new key");
+        assertThat(accepted.err()).contains("unibus room upgrade jobs");
         assertThat(as("alice", "room accept-rollback --all").err()).contains("nothing to accept");
         as("alice", "value put jobs count 1");
+        assertThat(as("alice", "room upgrade jobs").out()).contains("now has");
     }
 
     @Test
@@ -206,7 +210,7 @@ final class DepartingMembersIT {
         as("alice", "room create " + creation);
         as("alice", "room invite team @bob");
 
-        assertThat(run("alice", "room invite --owner team @bob").err()).contains("remove the member first");
+        assertThat(run("alice", "room invite --owner team @bob").err()).contains("unibus room promote");
         assertThat(run("alice", "room invite team @bob").err())
                 .contains("already")
                 .doesNotContain("remove");

@@ -3,6 +3,7 @@ package io.unibus.ordinary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.PlainQueues;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
 import io.unibus.protocol.HistoryPolicy;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,8 +33,7 @@ import java.util.stream.Stream;
  * {@code -Dunibus.language} selects a language, and {@code -Dunibus.handler} a handler. Closing it ends its workers.
  */
 final class Judge implements AutoCloseable {
-    private static final RoomPolicy QUEUE =
-            RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 64 << 20));
+    private static final HistoryPolicy LIMITS = new HistoryPolicy(Duration.ofHours(1), 64 << 20);
 
     /** The most services that a client may offer in a room. */
     private static final int SERVICES_PER_QUEUE = 32;
@@ -89,7 +90,7 @@ final class Judge implements AutoCloseable {
     private VerdictTable run(UnibusClient owner, Language language, Predicate<Expectation> choice) throws Exception {
         Path worlds = Files.createDirectory(directory.resolve(language.name()));
         Map<Version, WorkerProcess> workers = startWorkers(language, worlds);
-        List<BusRoom> queues = new ArrayList<>();
+        Map<Boolean, BusRoom> queues = new HashMap<>();
         List<Future<Verdict>> trials = new ArrayList<>();
         for (Expectation line :
                 handlers.linesOf(language).stream().filter(choice).toList()) {
@@ -98,11 +99,13 @@ final class Judge implements AutoCloseable {
             }
             for (Setup setup : setups) {
                 if (trials.size() % SERVICES_PER_QUEUE == 0) {
-                    queues.add(owner.createRoom(Optional.empty(), QUEUE));
+                    queues.clear();
                 }
+                BusRoom queue = queues.computeIfAbsent(
+                        setup.turns.contains(Version.RELEASE), isReleased -> createQueue(owner, isReleased));
                 String service = String.join("-", line.key(), setup.name(), String.valueOf(trials.size()));
                 Path files = worlds.resolve(service.toLowerCase(Locale.ROOT).replace('_', '-'));
-                Trial trial = new Trial(new Verdict(line, setup), workers, queues.get(queues.size() - 1), files);
+                Trial trial = new Trial(new Verdict(line, setup), workers, queue, files);
                 long start = System.nanoTime();
                 trial.start();
                 trials.add(threads.submit(trial::finish));
@@ -110,6 +113,12 @@ final class Judge implements AutoCloseable {
             }
         }
         return new VerdictTable(language, setups, awaitAll(trials));
+    }
+
+    private BusRoom createQueue(UnibusClient owner, boolean isReleased) {
+        return isReleased
+                ? PlainQueues.createWithFlows(owner, bus.profile("worker").identity(), LIMITS)
+                : owner.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(LIMITS));
     }
 
     /** Starts a worker of each version, and checks that its handlers are those of the table. */

@@ -3,9 +3,13 @@ package io.unibus.ordinary;
 import static io.unibus.replay.WorkerTrees.THIS_TREE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.BusRoom;
+import io.unibus.client.PlainQueues;
+import io.unibus.client.UnibusClient;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.replay.WorkerTrees;
 import io.unibus.testing.TestBus;
 import io.unibus.testsupport.HangLimit;
@@ -14,13 +18,14 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,11 +52,6 @@ final class LargeStepWorkersIT {
 
     private JobQueue jobs;
 
-    @BeforeEach
-    void createQueue() {
-        jobs = bus.queue("pages", "submitter", "worker").get(0).jobs();
-    }
-
     @AfterEach
     void endProcesses() {
         for (Process process : processes) {
@@ -65,6 +65,7 @@ final class LargeStepWorkersIT {
     @ParameterizedTest
     @EnumSource
     void workerOfTheLastReleaseReadsThem(Language language) throws Exception {
+        jobs = createReleasedQueue().jobs();
         JobHandle job = submit(SIZES);
         storeAndStop(start(worker(language, THIS_TREE, "a", Optional.empty())), List.of(job));
 
@@ -76,6 +77,7 @@ final class LargeStepWorkersIT {
     @ParameterizedTest
     @EnumSource(names = {"PYTHON", "TYPESCRIPT"})
     void manyAtOnceFitIntoTheHeapOfAGateway(Language language) throws Exception {
+        jobs = bus.queue("pages", "submitter", "worker").get(0).jobs();
         List<JobHandle> all = Stream.generate(() -> submit("16777216")).limit(8).toList();
         storeAndStop(start(worker(language, THIS_TREE, "a", sharedGateway())), all);
         all.forEach(job -> job.signal("go", ""));
@@ -83,6 +85,18 @@ final class LargeStepWorkersIT {
         start(worker(language, THIS_TREE, "b", Optional.empty()));
 
         assertThat(all).map(job -> job.await(HangLimit.DURATION).text()).containsOnly("a16777216");
+    }
+
+    private BusRoom createReleasedQueue() {
+        UnibusClient owner = bus.connect("submitter");
+        BusRoom queue = owner.room(PlainQueues.create(
+                owner.controlPlane(),
+                bus.profile("submitter").identity(),
+                "pages",
+                new HistoryPolicy(Duration.ofHours(1), 64 << 20),
+                Map.of()));
+        queue.invite(bus.profile("worker").identity().endpoint()); // which gives it flows
+        return queue;
     }
 
     private JobHandle submit(String sizes) {

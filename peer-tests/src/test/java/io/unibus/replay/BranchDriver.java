@@ -1,6 +1,7 @@
 package io.unibus.replay;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.PlainQueues;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
 import io.unibus.client.job.JobHandle;
@@ -36,8 +37,7 @@ final class BranchDriver implements Interpreter.World, AutoCloseable {
 
     private static final Duration CALM_BEFORE_UPGRADE = Duration.ofSeconds(2);
     private static final Polling POLLING = Polling.everyMillis(50);
-    private static final RoomPolicy QUEUE =
-            RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), 64 << 20));
+    private static final HistoryPolicy LIMITS = new HistoryPolicy(Duration.ofHours(1), 64 << 20);
     private static final JobRequest REQUEST =
             JobRequest.to("handler").attempts(100).backoff(Duration.ofMillis(1));
 
@@ -47,6 +47,7 @@ final class BranchDriver implements Interpreter.World, AutoCloseable {
     private final AtomicLong lastKey = new AtomicLong();
     private final WorkerLag lag = new WorkerLag();
     private volatile long lastEvent;
+    private boolean hasReleasedQueues;
 
     BranchDriver(TestBus bus) {
         this.bus = bus;
@@ -61,6 +62,11 @@ final class BranchDriver implements Interpreter.World, AutoCloseable {
         String answer = trial.report(run, event, id, outcome);
         lag.take(new WorkerLag.RunKey(key, run), event, id, answer);
         return answer;
+    }
+
+    /** Makes all later queues those of the last release, which its gateway can use. */
+    void useReleasedQueues() {
+        hasReleasedQueues = true;
     }
 
     /** Runs trials with workers that follow one another. The last one works to the end. */
@@ -92,8 +98,9 @@ final class BranchDriver implements Interpreter.World, AutoCloseable {
     }
 
     private BusRoom createQueue(UnibusClient owner) {
-        BusRoom room = owner.createRoom(Optional.empty(), QUEUE);
-        room.upgrade();
+        BusRoom room = hasReleasedQueues
+                ? PlainQueues.createWithFlows(owner, bus.profile("owner").identity(), LIMITS)
+                : owner.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(LIMITS));
         room.invite(bus.profile("worker").identity().endpoint());
         return room;
     }

@@ -162,6 +162,7 @@ final class BranchesIT {
 
         /** Finds handlers that are right with a release. Runs them with this tree, and once more with an upgrade while they wait. */
         void checkHandlersOf(BranchRelease release) throws IOException, InterruptedException {
+            driver.useReleasedQueues();
             int count = count(release.seeds);
             List<BranchTrial> candidates = endlessTrials(language, release::familyOf)
                     .filter(trial -> release.admits(trial.handler))
@@ -199,6 +200,7 @@ final class BranchesIT {
         }
 
         void checkTurnsWith(BranchRelease release) throws IOException, InterruptedException {
+            driver.useReleasedQueues();
             List<BranchTrial> oldFirst = trials(language, count(MIXED_SEEDS), seed -> Family.LAW);
             List<BranchTrial> newFirst = again(oldFirst);
             try (BranchWorker old = start(release, treeOf(release));

@@ -121,7 +121,6 @@ final class ReplayDriver implements Interpreter.World, AutoCloseable {
         for (int from = 0; from < all.size(); from += JOBS_OF_A_QUEUE) {
             try (UnibusClient owner = bus.connect("owner", UnibusClientBuilder::stateless)) {
                 BusRoom room = owner.createRoom(Optional.empty(), QUEUE);
-                room.upgrade();
                 room.invite(bus.profile("worker").identity().endpoint());
                 List<JobDriver> jobs = submit(room, all.subList(from, Math.min(from + JOBS_OF_A_QUEUE, all.size())));
                 interpreter.work(room.id().value());

@@ -3,6 +3,7 @@ package io.unibus.store;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Member;
+import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.chain.ChainHead;
@@ -84,11 +85,19 @@ public record RoomChange(
         return link.map(signed -> signed.content().rights()).orElse(before.rights());
     }
 
+    /** Returns the member whom the link makes an owner, as it is afterwards. */
+    public Optional<Member> promoted() {
+        return link.flatMap(signed -> signed.content().promoted())
+                .flatMap(before::member)
+                .map(member -> new Member(member.endpoint(), MemberRole.OWNER, member.joinedAt()));
+    }
+
     /** Returns the room after this change was committed as {@code revision}. */
     public RoomState after(long revision) {
         Map<Endpoint, Member> members = new TreeMap<>(before.members());
         leaving.forEach(members::remove);
         joining.forEach(member -> members.put(member.endpoint(), member));
+        promoted().ifPresent(owner -> members.put(owner.endpoint(), owner));
         return RoomState.of(room, revision, members.values(), head())
                 .withShard(before.shard())
                 .withRights(rights());

@@ -14,6 +14,7 @@ import io.unibus.protocol.chain.CreationNonce;
 import io.unibus.protocol.chain.LinkAction;
 import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.RightsTable;
 import io.unibus.protocol.chain.RoomLink;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -46,6 +47,38 @@ public final class LinkFixtures {
     /** Returns a change with the next link, or the first of a room that has none. */
     public static RoomChange linked(RoomChange change) {
         return change.withLink(link(change, actions(change.joining(), change.leaving())));
+    }
+
+    /** Returns a rekey of a queue with a link of version 4, which makes a member an owner. */
+    public static RoomChange promoting(RoomChange rekey, Endpoint member) {
+        LinkContent plain = link(rekey, List.of()).content();
+        List<ChainMember> members = rekey.before().members().values().stream()
+                .map(each -> new ChainMember(
+                        each.endpoint(),
+                        each.endpoint().equals(member) ? MemberRole.OWNER : each.role(),
+                        Optional.empty()))
+                .toList();
+        return rekey.withLink(RoomLink.sign(
+                new LinkContent(
+                        plain.room(),
+                        plain.number(),
+                        plain.previous(),
+                        plain.epoch(),
+                        plain.keyCommitment(),
+                        plain.keysDigest(),
+                        plain.policy(),
+                        plain.subject(),
+                        plain.actions(),
+                        ChainDigests.members(members),
+                        plain.author(),
+                        plain.time(),
+                        plain.nonce(),
+                        plain.previousKey(),
+                        Optional.of(RightsTable.UNLIMITED),
+                        plain.isResized(),
+                        LinkContent.SECOND_RULES,
+                        Optional.of(member)),
+                LinkFixtures::sign));
     }
 
     /** Returns a change with a link that is as long as many actions make it: about 75 bytes each. */
@@ -107,7 +140,8 @@ public final class LinkFixtures {
                         Optional.empty(),
                         Optional.empty(),
                         isResized,
-                        LinkContent.FIRST_RULES),
+                        LinkContent.FIRST_RULES,
+                        Optional.empty()),
                 LinkFixtures::sign);
     }
 

@@ -678,6 +678,18 @@ public abstract class StoreContract {
     }
 
     @Test
+    void promotedMemberIsAnOwnerAndKeepsItsTimeOfJoining() throws Exception {
+        RoomState promoted = StoreFixtures.queueAfterAPromotion(store, ROOM, ALICE, BOB);
+        assertThat(promoted.member(BOB)).contains(new Member(BOB, MemberRole.OWNER, StoreFixtures.NOW));
+
+        store.close();
+        store = open();
+
+        assertThat(store.findRoom(ROOM).orElseThrow().members()).isEqualTo(promoted.members());
+        assertThat(store.roomsOf(BOB)).map(MemberRoom::role).containsExactly(MemberRole.OWNER);
+    }
+
+    @Test
     void resizedRoomKeepsItsNewLimitsAndGetsNoRights() throws Exception {
         Room resized = StoreFixtures.resizedRoom(store, ROOM, ALICE).room();
         assertThat(resized.policy().history().orElseThrow().maxBytes()).isEqualTo(2 << 20);

@@ -106,6 +106,17 @@ public final class StoreFixtures {
         return store.commit(LinkFixtures.linked(resize)).orElseThrow();
     }
 
+    /** Creates a queue with a member, whom a link of version 4 then makes an owner. */
+    public static RoomState queueAfterAPromotion(Store store, RoomId id, Endpoint owner, Endpoint member) {
+        RoomPolicy policy = ENCRYPTED.withQueue(new HistoryPolicy(Duration.ofHours(1), 1 << 20));
+        RoomState created =
+                done(store.createRoom(LinkFixtures.linked(newRoom(id, Subject.defaultFor(id), policy, owner, NOW))));
+        RoomState invited = store.commit(LinkFixtures.linked(invitation(created, member, MemberRole.MEMBER, NOW)))
+                .orElseThrow();
+        return store.commit(LinkFixtures.promoting(rekey(invited, "a", List.of(), NOW.plusSeconds(60)), member))
+                .orElseThrow();
+    }
+
     /** Returns the id of an invitation; ids are ordered like their numbers. */
     public static InvitationId invitationId(int number) {
         return new InvitationId("%064x".formatted(number));

@@ -8,7 +8,7 @@ import picocli.CommandLine;
 public final class RightsConverter implements CommandLine.ITypeConverter<MemberRights> {
     /** The form of a list of rights, for the help. */
     public static final String FORM =
-            "all, or a list of read, send, call, call:NAME, serve and serve:NAME, which in a queue must name read";
+            "all, or a list of read, send, call, manage and serve, the last three also with :NAME, which in a queue must name read";
 
     @Override
     public MemberRights convert(String text) {

@@ -9,6 +9,7 @@ import io.unibus.cli.terminal.TableWidth;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.ClientException;
 import io.unibus.client.Rooms;
+import io.unibus.client.UnibusClient;
 import io.unibus.client.VerifiedChain;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JsonWriter;
@@ -92,12 +93,13 @@ abstract class RoomSubcommand extends PeerCommand {
         usage.advise(notices());
     }
 
-    static boolean hasFlows(Rooms rooms, RoomId room) {
-        return rooms.verify(room)
-                .map(VerifiedChain::state)
-                .filter(chain -> chain.policy().isQueue())
-                .flatMap(ChainState::rights)
-                .isPresent();
+    /** Makes an idle queue apply a link that takes nothing away. The change holds without that, which the exit code must say. */
+    final void applyLink(RoomId queue) {
+        try (UnibusClient bus = bus(peer().identity(), notices()).connect()) {
+            bus.room(queue).applyRights();
+        } catch (ClientException e) {
+            notices().tell("the change is signed, but the queue applies it only from its next write: " + e.getMessage());
+        }
     }
 
     final void printAll(List<Room> rooms, RoomUsage usage) {

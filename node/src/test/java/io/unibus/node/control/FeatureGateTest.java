@@ -42,6 +42,13 @@ final class FeatureGateTest {
     }
 
     @Test
+    void secondRulesWaitForAllNodes() {
+        assertThat(gate(5, "n3").admitSecondRules(rekey))
+                .isEqualTo(Outcome.refused(new Rejection.NodesOutdated("upgraded queues", List.of("n3"))));
+        assertThat(gate(6).admitSecondRules(rekey)).isEqualTo(Outcome.done(rekey));
+    }
+
+    @Test
     void otherChangesDoNotWait() {
         assertThat(gate(1, "n3").admit(rekey)).isEqualTo(Outcome.done(rekey));
     }
@@ -52,6 +59,6 @@ final class FeatureGateTest {
     }
 
     private static FeatureGate gate(int clusterLevel, String... behind) {
-        return new FeatureGate(() -> new RecordGate(5, clusterLevel, List.of(behind), List.of()));
+        return new FeatureGate(() -> new RecordGate(6, clusterLevel, List.of(behind), List.of()));
     }
 }

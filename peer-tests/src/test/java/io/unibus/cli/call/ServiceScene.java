@@ -44,6 +44,7 @@ public final class ServiceScene implements AutoCloseable {
     public final BusRoom bob;
 
     private final Supplier<UnibusClient> clientOfAlice;
+    private final Supplier<UnibusClient> clientOfBob;
     private final Identity identityOfAlice;
     private final Endpoint endpointOfBob;
     private final UnaryOperator<String> optionsOfPerson;
@@ -57,6 +58,7 @@ public final class ServiceScene implements AutoCloseable {
         alice = room.get(0);
         bob = room.get(1);
         clientOfAlice = () -> bus.connect("Alice");
+        clientOfBob = () -> bus.connect("Bob");
         identityOfAlice = bus.profile("Alice").identity();
         endpointOfBob = bus.profile("Bob").identity().endpoint();
         Map<String, Path> profiles = Map.of(
@@ -75,6 +77,7 @@ public final class ServiceScene implements AutoCloseable {
         alice.invite(guest.endpoint(), "Bob");
         bob = guest.room(alice.id());
         clientOfAlice = () -> owner;
+        clientOfBob = () -> guest;
         identityOfAlice = Identity.load(directory.resolve("alice.seed"));
         endpointOfBob = guest.endpoint();
         optionsOfPerson = person -> "--url " + node.http() + " --identity " + directory.resolve(person + ".seed");
@@ -105,6 +108,11 @@ public final class ServiceScene implements AutoCloseable {
         HistoryPolicy limits = new HistoryPolicy(Duration.ofHours(1), bytes);
         return owner.room(PlainQueues.create(
                 owner.controlPlane(), identityOfAlice, subject, limits, Map.of(endpointOfBob, "Bob")));
+    }
+
+    /** Returns a room as a client of Bob has it. */
+    public BusRoom roomOfBob(BusRoom room) {
+        return clientOfBob.get().room(room.id());
     }
 
     /** Runs a command in this process. */

@@ -83,7 +83,7 @@ final class RightsIT {
             assertNodeFollowsRights(node);
             done("snapshot export DIR/snapshot --data-dir DIR/second --no-histories");
         }
-        assertThat(Files.readAllLines(directory.resolve("snapshot")).get(0)).isEqualTo("{\"unibus_snapshot\":8}");
+        assertThat(Files.readAllLines(directory.resolve("snapshot")).get(0)).isEqualTo("{\"unibus_snapshot\":9}");
         done("snapshot import DIR/snapshot --data-dir DIR/third");
         try (TestNode node = start("third", "sqlite")) {
             assertThat(asAlice("room members prod --json", node))

@@ -40,6 +40,11 @@ public final class ChainMember {
         return role == MemberRole.OWNER;
     }
 
+    /** Returns this member after its promotion. */
+    ChainMember asOwner() {
+        return new ChainMember(endpoint, MemberRole.OWNER, name());
+    }
+
     /** Returns the name that the inviting owner chose. It is not verified, and two members can have the same. */
     public Optional<MemberName> name() {
         return name;

@@ -63,6 +63,7 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
         boolean rekeys = rekeys(before, content);
         requireAuthor(before, content, rekeys);
         SortedMap<Endpoint, ChainMember> members = membersAfter(before, content);
+        requirePromotable(before, content, rekeys);
         boolean adds = content.addsAnybody();
         require(
                 rekeys || !content.actions().isEmpty(),
@@ -193,7 +194,7 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
 
     private static SortedMap<Endpoint, ChainMember> membersAfter(ChainState before, LinkContent content)
             throws RuleBrokenException {
-        if (content.actions().isEmpty()) {
+        if (content.actions().isEmpty() && content.promoted().isEmpty()) {
             return before.members();
         }
         SortedMap<Endpoint, ChainMember> members = new TreeMap<>(before.members());
@@ -201,23 +202,37 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
         return members;
     }
 
+    private static void requirePromotable(ChainState before, LinkContent content, boolean rekeys)
+            throws RuleBrokenException {
+        if (content.promoted().isEmpty()) {
+            return;
+        }
+        Endpoint promoted = content.promoted().get();
+        require(
+                before.member(promoted).isPresent() && !content.removes(promoted),
+                LinkRefusal.MEMBER_NOT_FOUND,
+                promoted + " is promoted, but is not a member, or is removed.");
+        require(!before.isOwner(promoted), LinkRefusal.PROMOTION_WRONG, promoted + " is an owner already.");
+        require(rekeys, LinkRefusal.PROMOTION_WRONG, "A role changes only with a new epoch.");
+    }
+
     private static void apply(LinkContent content, SortedMap<Endpoint, ChainMember> members)
             throws RuleBrokenException {
         for (LinkAction action : content.actions()) {
             Endpoint endpoint = action.endpoint();
-            if (action instanceof LinkAction.Add add) {
-                ChainMember member = new ChainMember(endpoint, add.role(), add.name());
+            if (action instanceof LinkAction.Add) {
                 require(
-                        members.putIfAbsent(endpoint, member) == null,
+                        !members.containsKey(endpoint),
                         LinkRefusal.MEMBER_EXISTS,
                         endpoint + " is added, but is a member already.");
             } else {
                 require(
-                        members.remove(endpoint) != null,
+                        members.containsKey(endpoint),
                         LinkRefusal.MEMBER_NOT_FOUND,
                         endpoint + " is removed, but is not a member.");
             }
         }
+        content.applyTo(members);
     }
 
     private static void requireKeys(LinkContent content, boolean needed) throws RuleBrokenException {

@@ -32,7 +32,7 @@ public enum LinkRefusal {
     NOTHING_CHANGES,
     /** The link adds an endpoint that is already a member. */
     MEMBER_EXISTS,
-    /** The link removes an endpoint that is not a member. */
+    /** The link removes or promotes an endpoint that is not a member. */
     MEMBER_NOT_FOUND,
     /**
      * The link adds a member while a former one could still open the current key, or adds and removes members in the
@@ -60,7 +60,9 @@ public enum LinkRefusal {
     /** The table of rights does not fit the members, or may not change so. */
     RIGHTS_WRONG,
     /** The number of a queue's rules falls, or rises without a new epoch. */
-    RULES_WRONG;
+    RULES_WRONG,
+    /** The link promotes an owner, or promotes without a new epoch. */
+    PROMOTION_WRONG;
 
     /** Returns the stable word, such as {@code author-not-owner}. */
     @Override

@@ -46,6 +46,13 @@ public record RightsTable(MemberRights byDefault, Map<Endpoint, MemberRights> en
         return byDefault.namesManage() || entries.values().stream().anyMatch(MemberRights::namesManage);
     }
 
+    /** Returns this table as a link before version 4 can hold it. */
+    public RightsTable withoutManage() {
+        Map<Endpoint, MemberRights> rest = new HashMap<>(entries);
+        rest.replaceAll((member, rights) -> rights.withoutManage());
+        return new RightsTable(byDefault.withoutManage(), rest);
+    }
+
     /** Returns this table without those who are no members, and with all rights for owners. */
     RightsTable fittedTo(Map<Endpoint, ChainMember> members) {
         Map<Endpoint, MemberRights> fitted = new HashMap<>(entries);

@@ -81,6 +81,18 @@ public final class RoomLink {
         return new RoomLink(content, bytes, signed.length);
     }
 
+    /**
+     * Returns this link if a member of this release can follow its rules. Nodes do not ask, since they never read a queue's log.
+     *
+     * @throws MalformedException when it names later rules
+     */
+    public RoomLink requireKnownRules() {
+        if (content.rules() > LinkContent.SECOND_RULES) {
+            throw malformed("it gives the queue the rules " + content.rules() + ", of newer software: use a newer unibus");
+        }
+        return this;
+    }
+
     public LinkContent content() {
         return content;
     }

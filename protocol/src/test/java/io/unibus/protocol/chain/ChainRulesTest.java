@@ -565,10 +565,12 @@ final class ChainRulesTest {
                         "policy-changed",
                         "previous-key-missing",
                         "previous-key-unexpected",
+                        "promotion-wrong",
                         "rekey-required",
                         "rights-wrong",
                         "room-full",
                         "room-id-of-another",
+                        "rules-wrong",
                         "signature-wrong",
                         "subject-changed");
     }

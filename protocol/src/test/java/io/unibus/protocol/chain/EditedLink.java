@@ -32,6 +32,7 @@ final class EditedLink {
     Optional<RightsTable> rights;
     boolean isResized;
     int rules;
+    Optional<Endpoint> promoted;
 
     EditedLink(RoomLink link) {
         LinkContent content = link.content();
@@ -52,6 +53,7 @@ final class EditedLink {
         rights = content.rights();
         isResized = content.isResized();
         rules = content.rules();
+        promoted = content.promoted();
     }
 
     /** Returns a link after a state, without any changes yet. */
@@ -110,7 +112,8 @@ final class EditedLink {
                 previousKey,
                 rights,
                 isResized,
-                rules);
+                rules,
+                promoted);
     }
 
     RoomLink signedBy(EndpointSigner signer) {

@@ -133,7 +133,7 @@ final class RoomLinkTest {
 
     @Test
     void labelOfAnotherVersionIsNamed() {
-        assertMalformed(withField(LABEL, field -> ascii("unibus room link v4")), "another version than v1");
+        assertMalformed(withField(LABEL, field -> ascii("unibus room link v5")), "another version than v1");
         assertMalformed(withField(LABEL, field -> ascii("unibus room knot v1")), "label");
         assertMalformed(withField(LABEL, field -> ascii("unibus room link v1 ")), "another version");
         assertMalformed(withField(LABEL, field -> new byte[] {(byte) 0xff}), "label is not ASCII");

@@ -84,6 +84,11 @@ final class TestChain {
         return rekey(LinkDraft.follow(state(), author.endpoint).limits(limits), author);
     }
 
+    /** Begins an epoch with a further change. */
+    TestChain rekeyWith(TestPeer author, UnaryOperator<LinkDraft> change) {
+        return rekey(change.apply(LinkDraft.follow(state(), author.endpoint)), author);
+    }
+
     private TestChain rekey(LinkDraft draft, TestPeer author, TestPeer... removed) {
         Set<Endpoint> remaining = new TreeSet<>(state().members().keySet());
         for (TestPeer peer : removed) {

@@ -89,6 +89,7 @@ final class RoomCommits {
             projector.change(
                     after.roomId(),
                     change.joining().stream().map(Member::endpoint).toList());
+            change.promoted().ifPresent(owner -> projector.change(after.roomId(), List.of(owner.endpoint())));
             return after.at(revision).state();
         });
     }

@@ -79,7 +79,7 @@ public final class PackedRoom {
         out.number(record.version());
         out.number(record.recent().size());
         record.recent().forEach(out::text);
-        out.flag(record.isResized());
+        out.number(record.linkVersion());
         out.flag(record.keySets().isPresent());
         record.keySets().ifPresent(sets -> {
             out.text(sets.name());
@@ -95,13 +95,13 @@ public final class PackedRoom {
         long version = in.number();
         String[] recent = new String[(int) in.number()];
         Arrays.setAll(recent, unused -> in.text());
-        boolean isResized = in.flag();
+        int linkVersion = (int) in.number();
         return new RoomRecord(
                 state,
                 version,
                 List.of(recent),
                 in.flag() ? Optional.of(readKeySets(in)) : Optional.empty(),
-                isResized);
+                linkVersion);
     }
 
     /** Returns the room and its members. */

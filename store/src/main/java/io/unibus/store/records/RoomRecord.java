@@ -8,6 +8,7 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.store.ChainHeadJson;
 import io.unibus.store.MillisPrecision;
@@ -34,10 +35,11 @@ import java.util.TreeMap;
  * @param version the number of changes, the creation included
  * @param recent the ids of the last {@value #REMEMBERED} changes, in their order
  * @param keySets the key sets of the current epoch; empty in a room without encryption
- * @param isResized whether the room has links of version 3. Its field makes older nodes refuse the record, before they meet such a link
+ * @param linkVersion the version of links that a node must read to serve the room, and at least 2. Its field makes older nodes refuse
+ *     the record, before they meet such a link
  */
 public record RoomRecord(
-        RoomState state, long version, List<String> recent, Optional<KeySets> keySets, boolean isResized) {
+        RoomState state, long version, List<String> recent, Optional<KeySets> keySets, int linkVersion) {
     /** The number of changes whose ids a record keeps. */
     public static final int REMEMBERED = 8;
 
@@ -50,17 +52,27 @@ public record RoomRecord(
     /** The largest record in bytes. A server takes messages of one megabyte, headers included. */
     private static final int LARGEST = 1_000_000;
 
+    /** The newest version of links for which a record has no field. The next one has {@code resized}, and later ones name their number. */
+    private static final int UNMARKED = 2;
+
+    private static final int RESIZED = 3;
+
     public RoomRecord {
         recent = List.copyOf(recent);
+        linkVersion = Math.max(linkVersion, UNMARKED);
     }
 
-    /** Makes the record of a room that was never resized. */
+    /** Makes the record of a room whose links need no mark. */
     public RoomRecord(RoomState state, long version, List<String> recent, Optional<KeySets> keySets) {
-        this(state, version, recent, keySets, false);
+        this(state, version, recent, keySets, UNMARKED);
     }
 
-    public RoomRecord withResized(boolean resized) {
-        return new RoomRecord(state, version, recent, keySets, resized);
+    public RoomRecord withLinkVersion(int newest) {
+        return new RoomRecord(state, version, recent, keySets, newest);
+    }
+
+    private static int versionOf(Optional<RoomLink> link) {
+        return link.map(signed -> signed.content().version()).orElse(UNMARKED);
     }
 
     /**
@@ -81,7 +93,8 @@ public record RoomRecord(
                         .withRights(created.rights()),
                 1,
                 List.of(change),
-                room.policy().encrypted() ? Optional.of(KeySets.of(keySet)) : Optional.empty());
+                room.policy().encrypted() ? Optional.of(KeySets.of(keySet)) : Optional.empty(),
+                versionOf(created.link()));
     }
 
     /**
@@ -99,13 +112,14 @@ public record RoomRecord(
         Map<Endpoint, Member> members = new TreeMap<>(state.members());
         change.leaving().forEach(members::remove);
         change.joining().forEach(member -> members.put(member.endpoint(), MillisPrecision.truncate(member)));
+        change.promoted().ifPresent(owner -> members.put(owner.endpoint(), MillisPrecision.truncate(owner)));
         return next(
                         RoomState.of(MillisPrecision.truncate(change.room()), 0, members.values(), change.head())
                                 .withShard(state.shard())
                                 .withRights(change.rights()),
                         changeId,
                         newKeySets)
-                .withResized(isResized || change.isResize());
+                .withLinkVersion(Math.max(linkVersion, versionOf(change.link())));
     }
 
     /** Returns the record after an import replaced this one by another state. */
@@ -130,7 +144,7 @@ public record RoomRecord(
                 version,
                 recent,
                 keySets,
-                isResized);
+                linkVersion);
     }
 
     public Room room() {
@@ -183,12 +197,21 @@ public record RoomRecord(
                 json.requiredLong("version"),
                 json.strings("recent"),
                 json.string("key_set").map(set -> new KeySets(set, joiners)),
-                json.bool("resized").orElse(false));
+                readLinkVersion(json));
         json.refuseUnknownFields();
         if (record.state.members().size() != members.size()) {
             throw new MalformedException("json", "a member is listed twice");
         }
         return record;
+    }
+
+    private static int readLinkVersion(JsonObject json) {
+        long marked = json.bool("resized").orElse(false) ? RESIZED : UNMARKED;
+        long named = json.number("link_version").orElse(marked);
+        if (named < UNMARKED || named > LinkContent.NEWEST_VERSION) {
+            throw new MalformedException("json", "its links have the unknown version " + named);
+        }
+        return (int) named;
     }
 
     private byte[] toJson() {
@@ -200,8 +223,10 @@ public record RoomRecord(
             ChainHeadJson.write(json, state.head());
             ShardJson.write(json, state.shard());
             RightsJson.write(json, state.rights());
-            if (isResized) {
+            if (linkVersion == RESIZED) {
                 json.field("resized", true);
+            } else if (linkVersion > RESIZED) {
+                json.field("link_version", linkVersion);
             }
             json.field("version", version);
             json.strings("recent", recent);

@@ -163,7 +163,7 @@ final class RoomRows {
         }
         if (change.isResize()) {
             HistoryPolicy limits = room.policy().history().orElseThrow();
-            SqliteSchema.allowResizes(session);
+            SqliteSchema.allow(session, change.link().orElseThrow());
             session.update(
                     "UPDATE rooms SET history_seconds = ?, history_bytes = ? WHERE room_id = ?",
                     limits.maxAge().toSeconds(),
@@ -188,10 +188,22 @@ final class RoomRows {
         for (Member member : change.joining()) {
             insertMember(session, room.roomId(), member);
         }
+        if (change.promoted().isPresent()) {
+            promote(session, room.roomId(), change.promoted().get().endpoint());
+        }
         insertKeys(session, room, change.keys());
         addLink(session, change.link());
         return Optional.of(
                 MillisPrecision.truncate(change).after(change.before().revision() + 1));
+    }
+
+    private static void promote(SqliteSession session, RoomId room, Endpoint member) throws SQLException {
+        String row = "room_id = ? AND endpoint = ?";
+        if (RecordTable.MEMBERS.hasWhole(session, row, room.value(), member.nkey())) {
+            session.update(
+                    "UPDATE members SET role = 'owner', checksum = NULL WHERE " + row, room.value(), member.nkey());
+            session.update(RecordTable.MEMBERS.sealWhere(row), room.value(), member.nkey());
+        }
     }
 
     private static boolean isAtRevision(SqliteSession session, RoomState room) throws SQLException {
@@ -394,9 +406,7 @@ final class RoomRows {
     }
 
     static void insertLink(SqliteSession session, RoomLink link) throws SQLException {
-        if (link.content().isResized()) {
-            SqliteSchema.allowResizes(session);
-        }
+        SqliteSchema.allow(session, link);
         session.update(INSERT_LINK, link.content().room().value(), link.number(), link.bytes());
     }
 

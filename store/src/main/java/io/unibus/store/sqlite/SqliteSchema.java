@@ -1,5 +1,7 @@
 package io.unibus.store.sqlite;
 
+import io.unibus.protocol.chain.LinkContent;
+import io.unibus.protocol.chain.RoomLink;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -247,7 +249,7 @@ final class SqliteSchema {
             QUEUES_AND_SHARDS,
             CHECKSUMS);
 
-    /** The last version, which only the first resize of a room applies. Until then, the release before can open the file. */
+    /** The migration that only a link of version 3 or later applies. Until then, the releases before can open the file. */
     private static final List<String> RESIZES = List.of("DROP TRIGGER rooms_changed", """
             CREATE TRIGGER rooms_changed AFTER UPDATE ON rooms WHEN NEW.room_id = OLD.room_id
             BEGIN
@@ -258,19 +260,27 @@ final class SqliteSchema {
                         OR NEW.history_seconds IS NOT OLD.history_seconds OR NEW.history_bytes IS NOT OLD.history_bytes;
             END""");
 
+    /** The newest version of links that needs nothing but the {@link #MIGRATIONS}. Each later one raises the schema's version by one. */
+    private static final int PLAIN_LINK_VERSION = 2;
+
     private SqliteSchema() {}
 
     static int newestVersion() {
-        return MIGRATIONS.size() + 1;
+        return versionFor(LinkContent.NEWEST_VERSION);
     }
 
-    /** Prepares a current schema for a link of version 3. Call this in the transaction that writes the link. */
-    static void allowResizes(SqliteSession session) throws SQLException {
-        if (session.number("PRAGMA user_version") < newestVersion()) {
+    private static int versionFor(int linkVersion) {
+        return MIGRATIONS.size() + linkVersion - PLAIN_LINK_VERSION;
+    }
+
+    /** Prepares a current schema for a link, so that a release which cannot read it refuses the file. Call this in the link's transaction. */
+    static void allow(SqliteSession session, RoomLink link) throws SQLException {
+        int needed = versionFor(link.content().version());
+        if (needed > MIGRATIONS.size() && session.number("PRAGMA user_version") < needed) {
             for (String statement : RESIZES) {
                 session.execute(statement);
             }
-            session.execute("PRAGMA user_version = " + newestVersion());
+            session.execute("PRAGMA user_version = " + needed);
         }
     }
 

@@ -51,7 +51,7 @@ final class RoomImport {
     private final boolean isForeign;
 
     private final List<Member> members = new ArrayList<>();
-    private boolean isResized;
+    private int linkVersion;
 
     /**
      * The state that all rooms of an import share.
@@ -161,7 +161,7 @@ final class RoomImport {
         int bytes = 0;
         while (links.peek().orElse(null) instanceof SnapshotRecord.OfLink record
                 && record.first().equals(room.roomId().value())) {
-            isResized = record.link().content().isResized();
+            linkVersion = record.link().content().version();
             byte[] value = record.link().bytes();
             if (batch.size() == MAX_BATCH_LINKS || bytes + value.length > MAX_BATCH_BYTES) {
                 writes.putAll(Bucket.ROOMS, batch);
@@ -207,13 +207,13 @@ final class RoomImport {
                                     BucketKeys.subject(room.subject()),
                                     rows.find(SnapshotRows.subject(room.subject())),
                                     new SubjectReservation(room.roomId()).toJson()),
-                            entryOf(record.withResized(isResized))));
+                            entryOf(record.withLinkVersion(linkVersion))));
         } else if (!isForeign && isChanged(existing.get())) {
             RoomRecord old = existing.get();
             String change = ids.room(room.roomId(), old.version() + 1);
             writes.putAll(
                     Bucket.ROOMS,
-                    List.of(entryOf(old.replaced(state(), change, keySets()).withResized(isResized))));
+                    List.of(entryOf(old.replaced(state(), change, keySets()).withLinkVersion(linkVersion))));
         }
         advance.run();
     }

@@ -62,7 +62,7 @@ final class SnapshotHistoriesTest {
         SnapshotSummary written = write(Map.of(FULL, List.of(message(7, "x"), message(8, "y"))));
 
         List<String> lines = Files.readAllLines(file());
-        assertThat(lines.get(0)).isEqualTo("{\"unibus_snapshot\":8}");
+        assertThat(lines.get(0)).isEqualTo("{\"unibus_snapshot\":9}");
         assertThat(lines.subList(lines.size() - 6, lines.size()))
                 .containsExactly(
                         "{\"history\":{\"room_id\":\"a\",\"last\":8}}",
@@ -79,7 +79,7 @@ final class SnapshotHistoriesTest {
     @ValueSource(ints = {4, 6, 7})
     void historiesOfAnEarlierVersionAreRead(int version) throws IOException {
         SnapshotSummary written = write(Map.of(FULL, List.of(message(7, "x"), message(8, "y"))));
-        Files.writeString(file(), Files.readString(file()).replace("snapshot\":8}", "snapshot\":" + version + "}"));
+        Files.writeString(file(), Files.readString(file()).replace("snapshot\":9}", "snapshot\":" + version + "}"));
 
         assertThat(open().summary()).isEqualTo(written);
     }

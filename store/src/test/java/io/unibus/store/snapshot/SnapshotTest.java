@@ -57,7 +57,7 @@ final class SnapshotTest {
         export("source.db", "snapshot");
         List<String> lines = Files.readAllLines(file("snapshot"));
         assertThat(lines).hasSize(1 + 3 + 2 + 5 + 6 + 5 + 1 + 2);
-        assertThat(lines.get(0)).isEqualTo("{\"unibus_snapshot\":8}");
+        assertThat(lines.get(0)).isEqualTo("{\"unibus_snapshot\":9}");
         assertThat(lines.get(1))
                 .isEqualTo("{\"user\":{\"endpoint\":\"" + endpoint(1) + "\",\"handle\":\"admin-" + endpoint(1) + "\","
                         + "\"role\":\"admin\",\"status\":\"active\",\"created_at\":\"2026-11-21T08:50:00.123Z\","
@@ -286,8 +286,8 @@ final class SnapshotTest {
                 lines -> lines.set(1, lines.get(1).replaceAll("2026-11-21T", "+999999999-11-21T")),
                 "field user.created_at must be a time like");
         assertEdited(
-                lines -> lines.set(0, "{\"unibus_snapshot\":9}"),
-                "line 1: the snapshot has version 9, but this unibus can read versions 1 to 8");
+                lines -> lines.set(0, "{\"unibus_snapshot\":10}"),
+                "line 1: the snapshot has version 10, but this unibus can read versions 1 to 9");
         assertEdited(lines -> lines.set(0, "{\"unibus_snapshot\":0}"), "line 1: the snapshot has version 0");
         assertEdited(lines -> lines.set(0, "{\"what\":1}"), "line 1: the file is not a snapshot of unibus");
         assertEdited(lines -> lines.add("{}"), "line 26: there is more after the manifest");

@@ -199,11 +199,29 @@ final class KvSnapshotTest {
 
         imported(buckets, snapshot);
 
-        assertThat(Files.readAllLines(snapshot).get(0)).isEqualTo("{\"unibus_snapshot\":8}");
+        assertThat(Files.readAllLines(snapshot).get(0)).isEqualTo("{\"unibus_snapshot\":9}");
         assertThat(buckets.records(Bucket.ROOMS).get(BucketKeys.room(new RoomId("log"))))
                 .extracting(record -> new String(record.value(), StandardCharsets.UTF_8))
                 .asString()
                 .contains("\"resized\":true");
+        assertThat(exported(buckets)).hasSameBinaryContentAs(snapshot);
+    }
+
+    @Test
+    void upgradedQueueMarksItsRecordAsNewer() throws IOException {
+        Path sqlite = database();
+        try (SqliteStore source = SqliteStore.open(sqlite, HangLimit.DURATION)) {
+            StoreFixtures.queueAfterAPromotion(source, new RoomId("jobs"), endpoint(2), endpoint(3));
+        }
+        Path snapshot = exported(sqlite);
+        InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();
+
+        imported(buckets, snapshot);
+
+        assertThat(buckets.records(Bucket.ROOMS).get(BucketKeys.room(new RoomId("jobs"))))
+                .extracting(record -> new String(record.value(), StandardCharsets.UTF_8))
+                .asString()
+                .contains("\"link_version\":4");
         assertThat(exported(buckets)).hasSameBinaryContentAs(snapshot);
     }
 

@@ -141,7 +141,7 @@ public final class ChainReader {
 
     private RoomLink parse(EncodedLink encoded) {
         try {
-            return RoomLink.parse(encoded);
+            return RoomLink.parse(encoded).requireKnownRules();
         } catch (MalformedException e) {
             throw new UnexpectedAnswerException(
                     "the node sent a link of room " + room + " that this version cannot read (" + e.getMessage()

@@ -48,6 +48,10 @@ final class MemberComparison {
                     differences.remove(action.endpoint());
                 }
             }
+            link.content()
+                    .promoted()
+                    .filter(member -> listed.get(member) == MemberRole.OWNER)
+                    .ifPresent(differences::remove);
         }
     }
 

@@ -9,7 +9,6 @@ import io.unibus.protocol.chain.ChainDigest;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.ChainState;
-import io.unibus.protocol.chain.LinkAction;
 import io.unibus.protocol.chain.RoomLink;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -152,7 +151,7 @@ final class ChainFile {
         List<RoomLink> links = new ArrayList<>();
         for (String line : lines.lines().toList()) {
             try {
-                links.add(RoomLink.parse(EncodedLink.parse(line)));
+                links.add(RoomLink.parse(EncodedLink.parse(line)).requireKnownRules());
             } catch (MalformedException e) {
                 throw damaged("line " + (linesBefore + links.size() + 1) + ": " + e.getMessage());
             }
@@ -173,12 +172,7 @@ final class ChainFile {
                 throw damaged("line " + number + ": it is not link " + number + " of this room's chain");
             }
             last = link.place();
-            for (LinkAction action : link.content().actions()) {
-                members.remove(action.endpoint());
-                if (action instanceof LinkAction.Add add) {
-                    members.put(add.endpoint(), new ChainMember(add.endpoint(), add.role(), add.name()));
-                }
-            }
+            link.content().applyTo(members);
         }
         try {
             ChainState after = ChainState.restore(links.get(links.size() - 1), members.values());

@@ -19,5 +19,7 @@ interface Allowlist {
 
     User revoke(UserReference user);
 
+    List<RevokedMembership> roomsOf(Endpoint user);
+
     RevocationReport reportOn(Endpoint revoked);
 }

@@ -102,6 +102,11 @@ final class HostAllowlist implements Allowlist {
     }
 
     @Override
+    public List<RevokedMembership> roomsOf(Endpoint user) {
+        return readingRooms(store -> RevokedMembership.allOf(user, store));
+    }
+
+    @Override
     public RevocationReport reportOn(Endpoint revoked) {
         return readingRooms(store -> new RevocationReport(
                 revoked,

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A room of a revoked user, as {@code unibus user revoke} lists it.
+ * A room of a user who is revoked or about to be, as {@code unibus user revoke} lists it.
  *
  * @param upkeep empty when it is not known
  */
 record RevokedMembership(MemberRoom room, Optional<RoomUpkeep> upkeep) {
-    /** Reads the rooms of a user who was revoked, ordered by room id. */
+    /** Reads the rooms of a user, ordered by room id. */
     static List<RevokedMembership> allOf(Endpoint user, Store store) {
         RevocationLookup lookup = new RevocationLookup(store);
         return store.roomsOf(user).stream()
@@ -27,6 +27,11 @@ record RevokedMembership(MemberRoom room, Optional<RoomUpkeep> upkeep) {
     /** Returns the owners who can remove the user, as far as they are known. */
     List<Endpoint> activeOwners() {
         return upkeep.map(RoomUpkeep::activeOwners).orElse(List.of());
+    }
+
+    /** Returns whether the room is a queue whose only active owner is this user. */
+    boolean isQueueOnlyOf(Endpoint user) {
+        return room.policy().isQueue() && activeOwners().equals(List.of(user));
     }
 
     boolean isOwnerless() {

@@ -6,6 +6,7 @@ import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.options.Peer;
 import io.unibus.cli.options.UserReference;
+import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TableWidth;
@@ -189,12 +190,21 @@ public final class UserCommand extends BaseCommand {
     @Command(
             name = "revoke",
             description = "Revoke a user permanently, and list its rooms with the owners that each has"
-                    + " left. Run it again to see the current list.",
+                    + " left. Run it again to see the current list. The last owner of a queue is revoked only with --force.",
             footer = {"", "Examples:", "  unibus user revoke alice", "  unibus user revoke U..."})
     static final class Revoke extends OnUser {
+        @Option(
+                names = "--force",
+                description = "Revoke even the last owner of a queue, as after a theft. Nobody can then change its"
+                        + " members or limits.")
+        private boolean isForced;
+
         @Override
         public void run() {
             Allowlist allowlist = allowlist();
+            if (!isForced) {
+                requireOtherOwners(allowlist);
+            }
             User revoked = allowlist.revoke(user);
             RevocationReport report;
             try {
@@ -214,6 +224,29 @@ public final class UserCommand extends BaseCommand {
                 report.printRooms(out());
             });
             report.advise(this::tell);
+        }
+
+        private void requireOtherOwners(Allowlist allowlist) {
+            List<String> queues = queuesOnlyOfUser(allowlist);
+            if (!queues.isEmpty()) {
+                throw new FatalException(
+                        ExitCode.UNEXPECTED,
+                        "nobody was revoked, since the user is the last owner of " + String.join(", ", queues)
+                                + ", and a queue cannot get a new one afterwards. Let the user run `unibus room promote "
+                                + queues.get(0) + " MEMBER` first. After a theft, add --force (last-owner)");
+            }
+        }
+
+        private List<String> queuesOnlyOfUser(Allowlist allowlist) {
+            try {
+                Endpoint endpoint = allowlist.find(user).endpoint();
+                return allowlist.roomsOf(endpoint).stream()
+                        .filter(listed -> listed.isQueueOnlyOf(endpoint))
+                        .map(listed -> listed.room().subject().toString())
+                        .toList();
+            } catch (StoreException | FatalException | ClientException e) {
+                return List.of(); // no damaged room may hold up a revocation, which reports what it meets itself
+            }
         }
 
         private void tell(String message) {

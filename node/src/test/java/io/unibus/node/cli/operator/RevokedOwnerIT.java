@@ -20,6 +20,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,34 @@ final class RevokedOwnerIT {
             requireEndOfDeletedRoom(node, bob, orphan);
             assertThat(delete("orphan", "admin").err()).contains("no room has the id or subject orphan");
             assertThat(delete("orphan", "bob").err()).contains("You are not a member");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sqlite", "kv"})
+    void lastOwnerOfAQueueIsRevokedOnlyAfterAPromotionOrByForce(String store) {
+        Map<NodeOption, String> options = Map.of(NodeOption.STORE, store, NodeOption.BUS_AUTH, "enforce");
+        try (TestNode node = TestNode.start(directory.resolve("data"), options)) {
+            user("admin", " --admin");
+            Identity alice = user("alice", "");
+            Identity bob = user("bob", "");
+            Rooms rooms = new Rooms(node.client(alice), alice);
+            RoomId queue = rooms.create(
+                            Optional.of(new Subject("jobs")),
+                            RoomPolicy.DEFAULT.withQueue(KEPT.history().orElseThrow()))
+                    .roomId();
+            rooms.invite(queue, bob.endpoint(), MemberRole.MEMBER);
+
+            for (String caller : List.of("", " --identity " + directory.resolve("admin"))) {
+                CommandRun refused = attempt("user revoke alice" + caller);
+                assertThat(refused.err()).contains("last owner of jobs", "unibus room promote jobs", "--force");
+                assertThat(refused.exitCode()).isEqualTo(1);
+            }
+            rooms.promote(queue, bob.endpoint());
+
+            assertThat(run("user revoke alice").out()).containsPattern("jobs +owner +1 +bob");
+            assertThat(attempt("user revoke bob").err()).contains("last owner of jobs");
+            assertThat(run("user revoke bob --force").err()).contains("1 room is left without an owner");
         }
     }
 

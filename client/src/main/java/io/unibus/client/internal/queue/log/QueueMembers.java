@@ -88,7 +88,13 @@ public final class QueueMembers implements MemberRoles {
                     names.put(added.endpoint(), added.name());
                 }
             }
+            link.content().promoted().ifPresent(this::promote);
         }
+    }
+
+    private synchronized void promote(Endpoint member) {
+        changes.computeIfAbsent(member, first -> new TreeMap<>())
+                .put(lastLink, new LinkAction.Add(member, MemberRole.OWNER, nameOf(member)));
     }
 
     @Override
