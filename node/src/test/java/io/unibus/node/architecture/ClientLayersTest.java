@@ -53,6 +53,7 @@ final class ClientLayersTest {
             "queue.story",
             "queue.output",
             "queue.conversation",
+            "queue.salvage",
             "queue.worker",
             "queue",
             "salvage",

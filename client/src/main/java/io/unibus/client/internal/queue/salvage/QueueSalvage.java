@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.salvage;
 
 import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;

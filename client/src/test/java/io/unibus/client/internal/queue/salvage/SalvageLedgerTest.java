@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.salvage;
 
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.codec.binary.BinaryId;
