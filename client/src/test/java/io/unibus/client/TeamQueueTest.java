@@ -88,6 +88,7 @@ final class TeamQueueTest {
             world.time.pass(Duration.ofSeconds(1));
         }
         assertThat(worked).hasSize(2);
+        assertThat(Integer.parseInt(worked.get(0))).isBetween(45, 50);
 
         world.time.pass(PARKED);
         assertThat(worked).hasSize(3).endsWith("119");

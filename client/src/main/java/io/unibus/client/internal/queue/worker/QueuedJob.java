@@ -104,10 +104,10 @@ final class QueuedJob
             log.host().reports().jobFailed(attempt.label.toString(), missing);
             return Optional.of(new HandlerRun.Threw(missing.code(), missing.getMessage(), missing));
         }
-        if (attempt.job.schedule().isEmpty()
-                && record.due() > log.host().runtime().millis()) {
-            attempt.leave(
-                    "the job is not due yet", new QueueRecord.Release(attempt.job.id(), attempt.token, record.due()));
+        // Under the second rules, a manager or the bound of a debounce can bring the signed time forward.
+        long due = log.host().hasSecondRules() ? Math.min(record.due(), attempt.job.due()) : record.due();
+        if (attempt.job.schedule().isEmpty() && due > log.host().runtime().millis()) {
+            attempt.leave("the job is not due yet", new QueueRecord.Release(attempt.job.id(), attempt.token, due));
         }
         attempt.started(record, attempt.job.origin().flatMap(spawn -> found).flatMap(FrameCache.SignedRecord::note));
         QueuedJob job = new QueuedJob(log, attempt, record, stores);
