@@ -39,6 +39,8 @@ final class FakeHost implements RunHost {
 
     private static final long SHORTEST_WAIT_MILLIS = 1_000;
 
+    final FakeUndos undos = new FakeUndos();
+
     private final IncomingJob job;
     private final FakeChildren children;
     private final Consumer<Optional<String>> fallAsleep;
@@ -184,6 +186,28 @@ final class FakeHost implements RunHost {
         getStuck.accept(reason);
     }
 
+    @Override
+    public void oweUndo(String step) {
+        requireRunning();
+        undos.owe(step);
+    }
+
+    @Override
+    public void settleUndo(String step) {
+        undos.settle(step);
+        requireRunning();
+    }
+
+    @Override
+    public boolean isUndoing() {
+        return undos.cause().isPresent();
+    }
+
+    @Override
+    public List<String> dueUndos() {
+        return undos.dueAmong(steps(0));
+    }
+
     /** Returns the outcome of a poll, or else ends the attempt for that wait alone. */
     <T> T orLeave(String name, Optional<Ended<T>> outcome) {
         if (outcome.isEmpty()) {
@@ -299,7 +323,7 @@ final class FakeHost implements RunHost {
     }
 
     private synchronized void requireFreeStep() {
-        if (steps.size() + waitSteps.size() >= QueueLimits.MAX_STEPS) {
+        if (steps.size() + waitSteps.size() >= (isUndoing() ? 2 : 1) * QueueLimits.MAX_STEPS) {
             throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
         }
     }

@@ -69,6 +69,7 @@ public final class FakeJob implements IncomingJob {
     private Endpoint submitter;
     private MemberName submitterName = MemberName.of("alice");
     private volatile CallPart result = EMPTY;
+    private volatile boolean isJobCancelled;
     private final FakeHost host = new FakeHost(this, children, this::fallAsleep, this::getStuck);
     private volatile RunSteps stepRun = new RunSteps(this, host);
 
@@ -249,19 +250,40 @@ public final class FakeJob implements IncomingJob {
      * again, and a time-out passes at once. Of several waits, those that the test has provided for end first, and then the
      * earliest. A run after a permanent failure is a retry, which keeps only the children that are done.
      *
+     * <p>After a permanent failure or a {@link #cancel()}, it runs the undos before it throws. If one fails, it throws that error, and
+     * the next run goes on undoing.
+     *
      * @throws IllegalStateException if the handler would wait for ever; provide what it waits for, and run it again
      * @throws CallException {@code abandoned} if the handler gives up or hands the job back; {@code replay-diverged} if a queue
      *     would leave the job stuck; or the code of a cancellation
      * @throws Exception what the handler throws
      */
     public CallPart run(JobHandler handler) throws Exception {
+        if (!host.isUndoing()) {
+            try {
+                return runAttempt(handler);
+            } catch (Exception e) {
+                if (!((hasFailed() || isJobCancelled) && host.undos.begin(e, host.steps(0)))) {
+                    throw e;
+                }
+            } finally {
+                isJobCancelled = false;
+            }
+        }
+        var unused = runAttempt(handler);
+        throw host.undos.cause().orElseThrow();
+    }
+
+    private CallPart runAttempt(JobHandler handler) throws Exception {
         try {
             do {
                 begin();
                 try {
-                    children.runOpen();
+                    if (!host.isUndoing()) {
+                        children.runOpen();
+                    }
                     stepRun.run(handler);
-                    if (!isCancelled()) {
+                    if (!isCancelled() && !host.isUndoing()) {
                         children.awaitUnjoined();
                     }
                 } catch (Exception e) {
@@ -289,7 +311,7 @@ public final class FakeJob implements IncomingJob {
 
     private synchronized void begin() {
         requireRunning();
-        if (hasFailed) {
+        if (hasFailed && !host.isUndoing()) {
             children.keepOnlyDone();
             hasFailed = false;
         }
@@ -330,7 +352,16 @@ public final class FakeJob implements IncomingJob {
     }
 
     /** Interrupts the handler with another code, such as {@code time-limit}. */
-    public synchronized void cancel(String code) {
+    public void cancel(String code) {
+        boolean cancelsJob = code.equals(CallException.CANCELLED);
+        if (cancelsJob && (host.isUndoing() || host.undos.delays(this::cancel))) {
+            return;
+        }
+        isJobCancelled = cancelsJob;
+        interrupt(code);
+    }
+
+    private synchronized void interrupt(String code) {
         cancellation = Optional.of(new CallException(code, "the attempt was cancelled"));
         thread.ifPresent(Thread::interrupt);
     }

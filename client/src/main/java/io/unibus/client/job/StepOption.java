@@ -1,8 +1,13 @@
 package io.unibus.client.job;
 
+import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.run.StepFutures;
+import io.unibus.client.internal.run.StepValue;
 import io.unibus.protocol.MalformedException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /** An option of a step, or several that {@link #and} has joined. Immutable. */
 public final class StepOption {
@@ -28,8 +33,19 @@ public final class StepOption {
     private final boolean isIndependent;
     private final int attempts;
     private final Duration backoff;
+    private final Optional<StepUndo<CallPart>> undo;
 
     private StepOption(boolean keepsFailure, boolean isIndependent, int attempts, Duration backoff) {
+        this(keepsFailure, isIndependent, attempts, backoff, Optional.empty());
+    }
+
+    private StepOption(
+            boolean keepsFailure,
+            boolean isIndependent,
+            int attempts,
+            Duration backoff,
+            Optional<StepUndo<CallPart>> undo) {
+        this.undo = undo;
         this.keepsFailure = keepsFailure;
         this.isIndependent = isIndependent;
         this.attempts = attempts;
@@ -55,14 +71,49 @@ public final class StepOption {
                 /* keepsFailure= */ false, /* isIndependent= */ false, attempts, QueueLimits.requireDelay(backoff));
     }
 
-    /** Returns both options as one. If both give several tries, those of the other one count. */
+    /**
+     * Gives the step an undo. After a cancel or the final failure of the job, the undos of its finished steps run in reverse. Each is
+     * a step with the tries of its own step, and can use no steps, children or waits. A cancel lets the work of such a step finish.
+     *
+     * <p>The step fails as {@code invalid-undo} inside another step, and as {@code queue-not-upgraded} in a queue of 0.7.0 or earlier.
+     */
+    public static StepOption undo(StepAction undo) {
+        return undoing(stored -> undo.run());
+    }
+
+    /** Gives the step an undo like {@link #undo(StepAction)}. If that returns a future, the undo waits for it. */
+    public static StepOption undo(Callable<?> undo) {
+        return undoing(stored -> StepFutures.await(undo.call()));
+    }
+
+    /** Gives the step an undo like {@link #undo(StepAction)}, which gets the step's text. */
+    public static StepOption undo(StepUndo<String> undo) {
+        return undoing(stored -> undo.undo(StepValue.TEXT.read(stored)));
+    }
+
+    /** Gives the step an undo like {@link #undo(StepAction)}, which gets what a codec reads from the step's JSON. */
+    public static <T> StepOption undo(JsonCodec<T> codec, StepUndo<T> undo) {
+        return undoing(stored -> undo.undo(StepValue.of(codec).read(stored)));
+    }
+
+    private static StepOption undoing(StepUndo<CallPart> undo) {
+        return new StepOption(/* keepsFailure= */ false, /* isIndependent= */ false, 1, FIRST_PAUSE, Optional.of(undo));
+    }
+
+    /** Returns both options as one. If both give several tries or an undo, those of the other one count. */
     public StepOption and(StepOption other) {
         StepOption tries = other.attempts > 1 ? other : this;
         return new StepOption(
                 keepsFailure || other.keepsFailure,
                 isIndependent || other.isIndependent,
                 tries.attempts,
-                tries.backoff);
+                tries.backoff,
+                other.undo.or(() -> undo));
+    }
+
+    /** Returns the undo, which takes the value of the step as it is stored. */
+    public Optional<StepUndo<CallPart>> undoOfStored() {
+        return undo;
     }
 
     public boolean keepsFailure() {
@@ -84,6 +135,6 @@ public final class StepOption {
     @Override
     public String toString() {
         return "StepOption[keepsFailure=" + keepsFailure + ", isIndependent=" + isIndependent + ", attempts=" + attempts
-                + ", backoff=" + backoff + "]";
+                + ", backoff=" + backoff + (undo.isPresent() ? ", undo]" : "]");
     }
 }

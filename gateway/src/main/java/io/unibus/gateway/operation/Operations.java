@@ -75,6 +75,8 @@ public final class Operations {
             step("steps.find", StepOperations::find),
             step("steps.store", StepOperations::store),
             step("sleep", FlowOperations::sleep),
+            step("undos.owe", RunOperations::oweUndo),
+            step("undos.settle", RunOperations::settleUndo),
             step("runs.past", RunOperations::past),
             entry("runs.note", Kind.SHORT, Place.UNCOUNTED, RunOperations::note),
             step("runs.read", StepPages::read),

@@ -57,6 +57,7 @@ final class PastNotes {
                 marks.add(event.kind());
                 event.counts().lines().flatMap(id -> find(id).stream()).forEach(step -> step.hasFailedAttempt = true);
             }
+            case UNDO -> {}
             case PACE -> {
                 marks.add(Kind.PACE);
                 if (!event.counts().isEmpty()) {

@@ -43,7 +43,9 @@ public record RunEvent(
         SKIP(5),
         RETRY(6),
         PROBE(7),
-        PACE(8);
+        PACE(8),
+        /** Says that a step has an undo. The host notes it, and hides it from runs. */
+        UNDO(9);
 
         private final int code;
 

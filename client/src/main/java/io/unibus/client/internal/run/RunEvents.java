@@ -349,6 +349,10 @@ final class RunEvents {
                 .anyMatch(step -> operation.outer.isEmpty() || !Collections.disjoint(step.outer, operation.outer));
     }
 
+    void saveSoon() {
+        mustSaveNow = true;
+    }
+
     boolean mustSaveNow() {
         return mustSaveNow;
     }

@@ -28,6 +28,9 @@ final class RunNet {
     private final OpenOperations open;
     private final RunEvents events;
     private final RunPace pace;
+
+    /** True if a manager has accepted a new path. */
+    private final boolean mayDiverge;
     private Optional<RunDivergence> divergence = Optional.empty();
 
     /** True if a hold has ended although a timer might still have brought its event. */
@@ -51,7 +54,8 @@ final class RunNet {
     /** The place that it had reached at its last wait, which need not be noted itself. */
     private int waitedAt = -1;
 
-    RunNet(RunPast past, OpenOperations open, RunEvents events, RunPace pace) {
+    RunNet(RunPast past, OpenOperations open, RunEvents events, RunPace pace, boolean mayDiverge) {
+        this.mayDiverge = mayDiverge;
         this.past = past;
         this.open = open;
         this.events = events;
@@ -283,7 +287,21 @@ final class RunNet {
         divergeFromBinding("begun '" + gated.stored + "'", gated.kind == RunOperation.Kind.STEP ? gated.id : "");
     }
 
+    /** Frees the missing steps if a manager has accepted a new path, and returns whether it has. */
+    boolean takesNewPath() {
+        if (!mayDiverge || !past.isPaced()) {
+            return false;
+        }
+        leaveOut(past.bindingIds());
+        events.excuseLate();
+        events.saveSoon();
+        return true;
+    }
+
     private void divergeFromBinding(String deed, String gated) {
+        if (takesNewPath()) {
+            return;
+        }
         String missing = past.firstBinding().or(past::firstLate).orElseThrow().name();
         end(
                 "a replay has " + deed + " without '" + missing + "', which an earlier run began: " + PATH_CURE,

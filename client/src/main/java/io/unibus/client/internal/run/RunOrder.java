@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The lock and the entrance of one run's order, which {@code docs/internals/job-runs.md} specifies. Each operation works on the thread
@@ -24,6 +25,7 @@ import java.util.function.Function;
 final class RunOrder {
     private final IncomingJob job;
     private final RunHost host;
+    private final Supplier<List<RunEvent>> past;
     private final RunThreads threads;
     private final RefusalLimit refusals;
     private final Thread handler = Thread.currentThread();
@@ -36,7 +38,8 @@ final class RunOrder {
     @GuardedBy("this")
     private boolean mixesWaits;
 
-    RunOrder(IncomingJob job, RunHost host) {
+    RunOrder(IncomingJob job, RunHost host, Supplier<List<RunEvent>> past) {
+        this.past = past;
         this.job = job;
         this.host = host;
         this.threads = host.threads();
@@ -50,7 +53,7 @@ final class RunOrder {
     private void load() {
         if (!isLoaded) {
             List<String> steps = host.steps(0);
-            List<RunEvent> noted = host.past();
+            List<RunEvent> noted = past.get();
             synchronized (this) {
                 if (!isLoaded) {
                     run.past().load(steps, noted);
@@ -66,6 +69,7 @@ final class RunOrder {
 
     private RunOperation begin(
             String name, Kind kind, List<RunOperation> outer, StepOption option, Optional<FailedTry> after) {
+        host.checkBeginning(name);
         try {
             load();
             return add(name, kind, outer, option, after).orElseThrow(() -> refuseLate(name, kind));

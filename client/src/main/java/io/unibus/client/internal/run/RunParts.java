@@ -24,7 +24,7 @@ record RunParts(
         OpenOperations open = new OpenOperations();
         RunEvents events = new RunEvents(host, past, open);
         RunPace pace = new RunPace(host.threads(), events, open, () -> order.execute(() -> {}));
-        RunNet net = new RunNet(past, open, events, pace);
+        RunNet net = new RunNet(past, open, events, pace, host.mayDiverge());
         RunReplay replay = new RunReplay(past, open, events, pace, net);
         return new RunParts(
                 past,

@@ -183,6 +183,7 @@ final class RunReplay {
             return false;
         }
         past.firstBinding()
+                .filter(missing -> !net.takesNewPath())
                 .ifPresentOrElse(
                         missing -> net.diverge("not cancelled '" + head.stored + "', as an earlier run did that began '"
                                 + missing.name() + "': restore that time-out or race"),

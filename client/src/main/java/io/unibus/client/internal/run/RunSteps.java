@@ -43,6 +43,9 @@ public final class RunSteps {
     private final RunWaits waits;
     private final StepWork steps;
 
+    /** Present if the handler is replayed only for its undos. */
+    private final Optional<UndoRun> undoing;
+
     /** False while a test calls the steps of a fake directly, so that there is no run to fail. */
     private volatile boolean hasHandler;
 
@@ -50,19 +53,35 @@ public final class RunSteps {
 
     /** Creates a run on the handler's thread. */
     public RunSteps(IncomingJob job, RunHost host) {
+        this(job, host, host.isUndoing() ? Optional.of(new UndoRun(job, host)) : Optional.empty());
+    }
+
+    private RunSteps(IncomingJob job, RunHost host, Optional<UndoRun> undoing) {
+        this(
+                job,
+                undoing.map(UndoRun::replayHost).orElse(host),
+                undoing.map(UndoRun::replayHost).orElse(host)::past,
+                undoing);
+    }
+
+    RunSteps(IncomingJob job, RunHost host, Supplier<List<RunEvent>> past, Optional<UndoRun> undoing) {
         this.job = job;
+        this.undoing = undoing;
         this.host = host;
         this.failures = new StepFailures(job);
         this.store = new StepStore(job, this::fail);
-        this.order = new RunOrder(job, host);
+        this.order = new RunOrder(job, host, past);
         this.branches = new StepBranches(order, host.threads());
         this.waits = new RunWaits(host, order, branches);
-        this.steps = new StepWork(job, host, order, branches, failures, store, waits);
+        this.steps = new StepWork(job, host, order, branches, failures, store, waits, undoing);
     }
 
     /** Returns the run of a job for a child process. It keeps its slot while it waits, since an idle process is expensive. Interrupts cancel nothing. */
     public static RunSteps forProcess(IncomingJob job) {
         RunSteps run = ((Provider) job).steps();
+        if (run.undoing.isPresent()) {
+            throw run.undoing.get().refusal("a script has none");
+        }
         run.host.keepSlot(PROCESS_IDLE_TIME);
         run.waits.failOnInterrupts();
         run.order.ignoreLateness();
@@ -72,6 +91,10 @@ public final class RunSteps {
     /** Runs a handler, and then calls {@link #finish}. An error that fails the run is thrown even if the handler has caught it. */
     public void run(JobHandler handler) throws Exception {
         hasHandler = true;
+        if (undoing.isPresent()) {
+            undoing.get().run(same -> handleAndFinish(handler));
+            return;
+        }
         try {
             handleAndFinish(handler);
             order.requireSound();
@@ -175,7 +198,7 @@ public final class RunSteps {
 
     /** Returns the step whose work has thrown an error or one of its causes. */
     public Optional<String> stepOf(Throwable thrown) {
-        return failures.stepOf(thrown);
+        return undoing.isPresent() ? undoing.get().stepOf(thrown) : failures.stepOf(thrown);
     }
 
     /** Runs code as a part of a running step. If no such step runs, it just runs the code. */

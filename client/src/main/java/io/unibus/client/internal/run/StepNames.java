@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -71,6 +72,23 @@ public final class StepNames {
     /** Returns the name of the pause between two tries of a step. Only events have it. */
     static String ofPause(String stored) {
         return derived(stored, "pause");
+    }
+
+    /** Returns the name of the step that undoes another. */
+    static String ofUndo(String stored) {
+        return derived(stored, "undo");
+    }
+
+    public static boolean isOfUndo(String stored) {
+        return stored.endsWith(" ↻undo") || stored.endsWith(" ↻0undo");
+    }
+
+    /** Returns those of a job's steps that have an undo, which is not among them. */
+    public static List<String> lackingUndo(List<String> steps, Set<String> undoable) {
+        Set<String> stored = Set.copyOf(steps);
+        return steps.stream()
+                .filter(step -> undoable.contains(step) && !stored.contains(ofUndo(step)))
+                .toList();
     }
 
     /** Returns the name of the note that counts the names used inside a step. */

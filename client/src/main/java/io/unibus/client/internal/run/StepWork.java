@@ -42,6 +42,8 @@ final class StepWork {
     private final StepFailures failures;
     private final StepStore store;
     private final RunWaits waits;
+    private final RunUndos undos;
+    private final Optional<UndoRun> undoing;
 
     StepWork(
             IncomingJob job,
@@ -50,7 +52,8 @@ final class StepWork {
             StepBranches branches,
             StepFailures failures,
             StepStore store,
-            RunWaits waits) {
+            RunWaits waits,
+            Optional<UndoRun> undoing) {
         this.job = job;
         this.host = host;
         this.order = order;
@@ -58,19 +61,27 @@ final class StepWork {
         this.failures = failures;
         this.store = store;
         this.waits = waits;
+        this.undos = new RunUndos(job, host, order);
+        this.undoing = undoing;
     }
 
     /** @param work returns the writer of its value */
     CallPart run(String name, StepOption option, Callable<Supplier<CallPart>> work) throws Exception {
+        RunUndos.requireOutermost(name, option, branches.enclosingSteps());
         StepTries tries = new StepTries(option);
         Optional<FailedTry> last = Optional.empty();
         while (true) {
             RunOperation step = order.begin(name, Kind.STEP, branches.enclosingSteps(), option);
+            undoing.ifPresent(run -> run.meet(step, order));
             order.awaitTurn(step);
+            undoing.ifPresent(run -> run.holdBack(step, order));
+            Optional<FailedTry> before = last;
             Outcome outcome;
             try {
-                Optional<Outcome> repeated = pastOutcomeOf(step);
-                outcome = repeated.isPresent() ? repeated.get() : perform(step, tries, last, work);
+                outcome = undos.around(step, () -> {
+                    Optional<Outcome> repeated = pastOutcomeOf(step);
+                    return repeated.isPresent() ? repeated.get() : perform(step, tries, before, work);
+                });
             } catch (Exception | Error e) {
                 failures.noteThrower(e, step.stored);
                 waits.awaitTurnToThrow(step, e, StoredErrors.freeze(e));

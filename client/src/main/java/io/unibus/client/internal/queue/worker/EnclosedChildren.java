@@ -53,6 +53,16 @@ final class EnclosedChildren {
                 .toList();
     }
 
+    /** Returns a stored name, and those of the steps around it. */
+    Set<String> lineOf(String operation) {
+        Set<String> line = new HashSet<>();
+        String next = operation;
+        while (next != null && line.add(next)) {
+            next = outerSteps.get(next);
+        }
+        return line;
+    }
+
     boolean hasAny() {
         return !stored.isEmpty();
     }

@@ -132,6 +132,12 @@ final class QueuedJob
     }
 
     private void runWith(JobHandler handler) throws Exception {
+        if (attempt.isUndoing) {
+            if (!host.undos.awaitsChildren()) {
+                steps.run(handler);
+            }
+            return;
+        }
         if (job.origin().isPresent()) {
             decisions.requireNotDecided();
         }
@@ -276,7 +282,7 @@ final class QueuedJob
 
     @Override
     public void replyWith(JobContent content) {
-        if (!attempt.decided().isDone()) {
+        if (!attempt.decided().isDone() && !attempt.isUndoing) {
             attempt.run.reply(stores.results().store(attempt, content, waits::pause));
         }
     }
@@ -372,12 +378,14 @@ final class QueuedJob
         QueueRecord.Step step = new QueueRecord.Step(job.id(), attempt.token, name, value);
         Optional<QueueContent> stored = findValue(name);
         while (stored.isEmpty()) {
-            if (waits.query(LedgerJob::stepCount) >= QueueLimits.MAX_STEPS) {
+            if (waits.query(now -> now.stepCount() >= now.maxSteps())) {
                 throw attempt.space.refuse("too-many-steps", "a job has at most 1000 steps: go on in a new job");
             }
+            host.undos.beforeWrite(name, value.type());
             stored = write(step) ? Optional.of(value) : findValue(name);
         }
         noteStep(value.type());
+        host.undos.afterWrite(name, value.type());
         return stored.get();
     }
 

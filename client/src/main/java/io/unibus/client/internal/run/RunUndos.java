@@ -1,0 +1,62 @@
+package io.unibus.client.internal.run;
+
+import io.unibus.client.CallException;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.StepOption;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+/** Tells the host of the steps with undos in a run that goes forward. {@link UndoRun} finds and runs those undos. Thread-safe. */
+public final class RunUndos {
+    static final String INVALID = "invalid-undo";
+
+    private final IncomingJob job;
+    private final RunHost host;
+    private final RunOrder order;
+
+    RunUndos(IncomingJob job, RunHost host, RunOrder order) {
+        this.job = job;
+        this.host = host;
+        this.order = order;
+    }
+
+    /** Returns the error for a stored step whose undo a worker cannot find. Another worker, or a deployment, may have it. */
+    public static CallException missing(String step, String why) {
+        return new CallException(
+                "undo-missing",
+                "the step '" + step + "' had an undo, but " + why
+                        + ": deploy a handler that reaches this step with its undo, or cancel the job with --force");
+    }
+
+    /** Refuses a step that no replay could find, since that skips the steps around it. */
+    static void requireOutermost(String name, StepOption option, List<RunOperation> outer) {
+        if (option.undoOfStored().isPresent() && !outer.isEmpty()) {
+            throw JobFailureException.permanent(
+                    INVALID,
+                    "the step '" + name + "' has an undo, and is inside the step '" + outer.get(0).name
+                            + "': give the undo to the outer step");
+        }
+    }
+
+    /** Runs the code that finds or stores the outcome of one try. */
+    <T> T around(RunOperation step, Callable<T> code) throws Exception {
+        if (step.option.undoOfStored().isEmpty()) {
+            return code.call();
+        }
+        pastEveryCatch(() -> host.oweUndo(step.stored));
+        try {
+            return code.call();
+        } finally {
+            pastEveryCatch(() -> host.settleUndo(step.stored));
+        }
+    }
+
+    private void pastEveryCatch(Runnable request) {
+        try {
+            request.run();
+        } catch (RuntimeException e) {
+            throw job.isCancelled() || StepFailures.isInterrupt(e) ? e : order.fail(e, List.of());
+        }
+    }
+}
