@@ -8,9 +8,9 @@ import type { StepRun, ValueStore } from './run/run.js';
 import { type FailedTry, isWorthAnotherTry, MAX_ATTEMPTS, StepTries } from './run/tries.js';
 import type { Schema } from './schema.js';
 import { findOutcome, storeFailure, storeValue } from './stepvalues.js';
-import { deferred, handled, LONGEST_TIMER_MS, onAbort } from './waiting.js';
+import { deferred, handled, ignore, LONGEST_TIMER_MS, onAbort } from './waiting.js';
 
-export interface StepOptions {
+export interface StepOptions<T = unknown> {
   /**
    * How often the work is tried, from 1 to 1,000; 1 by default. The handler gets only the last error, or a {@link PermanentError} at once.
    * The pauses in between are like sleeps, and use up neither the job's attempts nor more than a few of its steps.
@@ -29,9 +29,15 @@ export interface StepOptions {
   timeoutMs?: number | undefined;
   /** A step with a schema gives what that schema reads. */
   type?: undefined;
+  /**
+   * Takes the step's effect back after a cancel or the final failure of the job. The undos of finished steps run in reverse.
+   * Each is a step with the same `attempts`, and can use no steps, children or waits. Use its argument, since the step may not return first.
+   * A cancel lets the work of such a step finish. Inside another step, it fails as `invalid-undo`.
+   */
+  undo?: ((value: T) => unknown) | undefined;
 }
 
-type AnyStepOptions<T> = Omit<StepOptions, 'type'> & { type?: Schema<T> | undefined };
+type AnyStepOptions<T> = Omit<StepOptions<T>, 'type'> & { type?: Schema<T> | undefined };
 
 /** What a handler can store in its queue. */
 export interface JobSteps {
@@ -41,7 +47,7 @@ export interface JobSteps {
   step<T>(
     name: string,
     work: (signal: AbortSignal) => T | PromiseLike<T>,
-    options: StepOptions & { timeoutMs: number },
+    options: StepOptions<T> & { timeoutMs: number },
   ): Promise<T extends Uint8Array ? Uint8Array : T>;
   /** Runs a step with a time-out, and gives its stored value as a schema reads it. */
   step<T>(
@@ -54,6 +60,7 @@ export interface JobSteps {
       independent?: boolean | undefined;
       keepFailure?: boolean | undefined;
       timeoutMs: number;
+      undo?: ((value: T) => unknown) | undefined;
     },
   ): Promise<T>;
   /**
@@ -63,7 +70,7 @@ export interface JobSteps {
    * An error that the handler lets pass fails the attempt, and the step is tried again.
    * An error after which another step has run is final, and each replay throws it again.
    */
-  step<T>(name: string, work: () => T | PromiseLike<T>, options?: StepOptions): Promise<T extends Uint8Array ? Uint8Array : T>;
+  step<T>(name: string, work: () => T | PromiseLike<T>, options?: StepOptions<T>): Promise<T extends Uint8Array ? Uint8Array : T>;
   /** Runs a step, and gives its stored value as a schema reads it. */
   step<T>(
     name: string,
@@ -75,6 +82,7 @@ export interface JobSteps {
       independent?: boolean | undefined;
       keepFailure?: boolean | undefined;
       timeoutMs?: number | undefined;
+      undo?: ((value: T) => unknown) | undefined;
     },
   ): Promise<T>;
   /**
@@ -109,6 +117,7 @@ export function stepsOf(queue: StepStore, currentRun: () => StepRun): JobSteps {
       if (typeof work !== 'function')
         throw wrongArgument(new TypeError(`The step '${name}' needs a function, not its result: write () => ...`));
       checkOptions(options);
+      const { undo, type, attempts, backoffMs } = options;
       const [run, tries] = [currentRun(), new StepTries(options.attempts, options.backoffMs)];
       const tryOnce = async (step: RunOperation) => {
         const found = await findOutcome(run, step, options.type);
@@ -117,6 +126,7 @@ export function stepsOf(queue: StepStore, currentRun: () => StepRun): JobSteps {
       };
       return await run.step<T>(name, tryOnce, {
         tries,
+        undo: undo && { undo, type, attempts, backoffMs },
         isIndependent: Boolean(options.independent),
         keepsFailure: Boolean(options.keepFailure),
       });
@@ -128,7 +138,8 @@ function isDuration(ms: number): boolean {
   return Number.isFinite(ms) && ms >= 0;
 }
 
-function checkOptions({ attempts = 1, backoffMs = 0, timeoutMs = 0 }: AnyStepOptions<unknown>): void {
+function checkOptions<T>({ attempts = 1, backoffMs = 0, timeoutMs = 0, undo = ignore }: AnyStepOptions<T>): void {
+  if (typeof undo !== 'function') throw wrongArgument(new TypeError('The option undo needs a function, not its result: write () => ...'));
   if (!isDuration(timeoutMs)) throw wrongArgument(new RangeError(`The option timeoutMs cannot be ${timeoutMs}`));
   if (!isDuration(backoffMs)) throw wrongArgument(new RangeError(`The option backoffMs cannot be ${backoffMs}`));
   if (!Number.isInteger(attempts) || attempts < 1 || attempts > MAX_ATTEMPTS)

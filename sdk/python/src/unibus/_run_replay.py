@@ -262,7 +262,7 @@ class RunReplay:
     def _await_cancel(self, head: RunOperation, deadline: float) -> None:
         if self._hold_until(deadline):
             return
-        if self._past.binding:
+        if self._past.binding and not self._takes_new_path():
             missing = name_in(next(iter(self._past.binding)))
             self._diverge(f"not cancelled {head.stored!r}, as an earlier run did that began {missing!r}: restore that time-out or race")
         else:
@@ -323,7 +323,18 @@ class RunReplay:
     def _diverge_at(self, gated: RunOperation) -> None:
         self._diverge_from_binding(f"begun {gated.stored!r}", gated.id if gated.kind == "step" else "")
 
+    def _takes_new_path(self) -> bool:
+        """Frees the missing steps if a manager has accepted a new path, and returns whether it has."""
+        if not (self._past.may_diverge and self._past.is_paced):
+            return False
+        self._leave_out(list(self._past.binding))
+        self._events.must_save_now = True
+        self._order.change()
+        return True
+
     def _diverge_from_binding(self, deed: str, gated: str = "") -> None:
+        if self._takes_new_path():
+            return
         missing = name_in(next(iter(self._past.binding)))
         reason = f"a replay has {deed} without {missing!r}, which an earlier run began: {_PATH_CURE}"
         self._order.diverge(reason, is_stuck=self._past.is_paced or self._is_exact(), gated=gated)

@@ -23,9 +23,9 @@ export class GatewayHost implements RunHost {
 
   async past(): Promise<History> {
     if (this.#storedSteps === 0) return { steps: [], events: [] };
-    const { steps, events, ...page } = await this.#request<Required<History> & Page>('runs.past', {});
+    const { steps, events, undos, mayDiverge, ...page } = await this.#request<Required<History> & Page>('runs.past', {});
     this.#pages.begin(steps, page);
-    return { steps, events };
+    return { steps, events, undos, mayDiverge };
   }
 
   note(events: RunEvent[]): void {
@@ -74,6 +74,14 @@ export class GatewayHost implements RunHost {
   async pause(name: string, untilMs: number): Promise<Poll<void>> {
     const { pending, endedMs } = await this.#request<{ pending?: boolean; endedMs?: number }>('sleep', { name, untilMs, pending: true });
     return pending ? 'pending' : { value: undefined, endedMs };
+  }
+
+  oweUndo(name: string): Promise<unknown> {
+    return this.#request('undos.owe', { name });
+  }
+
+  settleUndo(name: string): Promise<unknown> {
+    return this.#request('undos.settle', { name });
   }
 
   #request<T>(method: string, params: Fields): Promise<T> {

@@ -5,7 +5,7 @@ import type { RunOperation } from './operation.js';
 export const MAX_NAME = 256;
 
 /** Returns the name under which a use of a name is stored. All languages follow the rule in gateway/PROTOCOL.md. */
-export function storedName(name: string, count: number | 'failed' | 'pause'): string {
+export function storedName(name: string, count: number | 'failed' | 'pause' | 'undo'): string {
   if (count === 1 && !/ ↻[0-9]+$/.test(name)) return name;
   const derived = `${name} ↻${count}`;
   return derived.length <= MAX_NAME ? derived : `${createHash('sha256').update(name).digest('hex')} ↻0${count}`;

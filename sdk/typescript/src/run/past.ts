@@ -15,6 +15,7 @@ const LATE_MS = 50;
 export class RunPast {
   /** The operations whose holds have ended in vain. */
   readonly released = new Set<string>();
+  readonly mayDiverge: boolean;
   readonly #knowsSteps: boolean;
   /** The place of each stored name in the ledger. */
   readonly #steps = new Map<string, number>();
@@ -34,7 +35,8 @@ export class RunPast {
   /** Spares deriving a name for each open step after each change. */
   #mayHaveFailures = false;
 
-  constructor({ steps, events }: History) {
+  constructor({ steps, events, mayDiverge = false }: History) {
+    this.mayDiverge = mayDiverge;
     this.#knowsSteps = steps !== undefined;
     this.addSteps(steps ?? []);
     this.#notes = new RunNotes(events, (id) => this.isStored(nameIn(id)));

@@ -224,7 +224,7 @@ export class RunReplay {
 
   #awaitCancel(head: RunOperation, deadlineMs: number): void {
     if (this.#holdUntil(deadlineMs)) return;
-    if (this.#past.binds) {
+    if (this.#past.binds && !this.#takesNewPath()) {
       const missing = nameIn(this.#firstBinding().use);
       this.#diverge(`not cancelled '${head.stored}', as an earlier run did that began '${missing}': restore that time-out or race`);
     } else {
@@ -290,7 +290,17 @@ export class RunReplay {
     this.#divergeFromBinding(`begun '${stored}'`, kind === 'step' ? id : undefined);
   }
 
+  /** Frees the missing steps if a manager has accepted a new path, and returns whether it has. */
+  #takesNewPath(): boolean {
+    if (!(this.#past.mayDiverge && this.#past.isPaced)) return false;
+    this.#leaveOut([...this.#past.binding.keys()]);
+    this.#events.mustSaveNow = true;
+    this.#order.change();
+    return true;
+  }
+
   #divergeFromBinding(deed: string, gated?: string): void {
+    if (this.#takesNewPath()) return;
     const reason = `a replay has ${deed} without '${nameIn(this.#firstBinding().use)}', which an earlier run began: ${PATH_CURE}`;
     this.#order.diverge({ reason, isStuck: this.#past.isPaced || this.#isExact(), gated });
   }

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
-import { CallError, GatewayError, JobSleep, PermanentError } from '../errors.js';
+import { CallError, GatewayError, JobSleep, PermanentError, UnibusError } from '../errors.js';
 import { StepFailures } from '../failures.js';
 import type { Body, Content } from '../types.js';
 import { deferred, ignore, onAbort } from '../waiting.js';
@@ -16,6 +16,7 @@ import { MAX_REFUSALS, Refusals } from './refusals.js';
 import { excuse } from './rejections.js';
 import { thaw } from './storederrors.js';
 import { FailedTry, StepTries } from './tries.js';
+import { isUndo, type StepUndo, type UndoSearch } from './undosearch.js';
 import type { RunWarnings } from './warnings.js';
 
 const ASLEEP = 'The job waits: let this error end the handler';
@@ -35,7 +36,7 @@ export interface ValueStore {
   store(name: string, value: Body, gain: (steps: string[]) => void): Promise<Content & { steps?: string[] }>;
 }
 
-export type StepTerms = { isIndependent?: boolean; keepsFailure?: boolean; tries?: StepTries };
+export type StepTerms = { isIndependent?: boolean; keepsFailure?: boolean; tries?: StepTries; undo?: StepUndo | undefined };
 
 type Perform = (operation: RunOperation) => Promise<Outcome | 'pending'>;
 
@@ -43,6 +44,17 @@ const enclosing = new AsyncLocalStorage<{ run: StepRun; steps: readonly RunOpera
 
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => realTimers.setImmediate(resolve));
+}
+
+/** Refuses an operation that no replay could find or finish. `outer` is the step around one with an undo. */
+function checkNesting(name: string, outer: RunOperation | undefined): void {
+  if (enclosing.getStore()?.steps.some(({ stored }) => isUndo(stored))) {
+    throw new PermanentError('invalid-undo', `'${name}' begins inside an undo, which can use no steps, children or waits`);
+  }
+  if (outer) {
+    const cure = 'give the undo to the outer step';
+    throw new PermanentError('invalid-undo', `The step '${name}' has an undo, and is inside the step '${outer.name}': ${cure}`);
+  }
 }
 
 /** One call of a handler. It names the operations, and finds or stores their values. */
@@ -54,6 +66,8 @@ export class StepRun {
   readonly #host: RunHost;
   readonly #values: ValueStore;
   readonly #warnings: RunWarnings;
+  /** Is there if the handler is replayed only for its undos. */
+  readonly #search: UndoSearch | undefined;
   readonly #past: RunPast;
   readonly #events: RunEvents;
   readonly #order: RunOrder;
@@ -67,7 +81,8 @@ export class StepRun {
   /** Is true once the run parks, except in the turn of its {@link JobSleep}. What begins then is a reaction, such as an undo. */
   #isLate = false;
 
-  constructor(abort: AbortController, host: RunHost, history: History, values: ValueStore, warnings: RunWarnings) {
+  constructor(abort: AbortController, host: RunHost, history: History, values: ValueStore, warnings: RunWarnings, search?: UndoSearch) {
+    this.#search = search;
     this.abort = abort;
     this.#host = host;
     this.#values = values;
@@ -120,7 +135,8 @@ export class StepRun {
       if (failure?.counts) this.counts.skipInside(step, failure.counts);
       if (failure && !past.failedTry(step.id)) throw this.#replayedError(step, failure.error ?? '');
       if (last && !failure) tries.count(last, this.#host.nowMs(), past.followsFailedAttempt);
-      const value = past.failedTry(step.id) ?? (await enclosing.run({ run: this, steps: [...step.outer, step] }, body, step));
+      const work = () => enclosing.run({ run: this, steps: [...step.outer, step] }, body, step);
+      const value = past.failedTry(step.id) ?? (await (terms.undo ? this.#owing(step, work) : work()));
       if (value instanceof FailedTry) return { kind: 'fail', tried: value };
       return value instanceof PermanentError ? { kind: 'end', error: value } : { kind: 'end', value };
     };
@@ -252,6 +268,7 @@ export class StepRun {
     } catch (error) {
       return await this.refuse(error);
     }
+    checkNesting(name, terms.undo && outer.at(-1));
     this.#order.open.checkOverlap(name, kind, outer);
     if (this.#begun++ === 0) onAbort(this.abort.signal, (reason) => this.#order.stop(this.#excused(reason)));
     const count = this.counts.next(name);
@@ -276,6 +293,7 @@ export class StepRun {
     if (operation.isWait) this.#asksInTurn &&= !this.#order.open.all.some(isOfOtherKind);
     this.#order.begin(operation);
     this.#errors.onBegin(operation);
+    if (this.#search && this.#order.open.isStored(operation)) this.#search.meet(stored, terms.undo);
     try {
       return (await operation.result.promise) as T;
     } catch (error) {
@@ -301,10 +319,23 @@ export class StepRun {
 
   async #perform(operation: RunOperation, body: Perform): Promise<Outcome | 'pending'> {
     try {
-      return await body(operation);
+      return this.#search?.holdsBack(operation, this.#past) ? 'pending' : await body(operation);
     } catch (error) {
       return { kind: 'fail', error: error === this.abort.signal.reason ? this.#excused(error) : error };
     }
+  }
+
+  /** Lets a cancel wait for a try of a step with an undo. */
+  async #owing<T>({ stored }: RunOperation, work: () => Promise<T>): Promise<T> {
+    await this.#host.oweUndo?.(stored).catch((error) => {
+      const isPermanent = error instanceof UnibusError && error.code === 'queue-not-upgraded';
+      this.fail(isPermanent ? new PermanentError(error.code, error.message) : error); // no fallback may take it for a failure of the work
+      throw error;
+    });
+    return await work().finally(async () => {
+      await this.#host.settleUndo?.(stored).catch(ignore); // it fails only after the signal has aborted
+      this.abort.signal.throwIfAborted();
+    });
   }
 
   #pause(name: string, failed: FailedTry, terms: StepTerms): Promise<void> {

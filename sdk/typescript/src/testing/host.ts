@@ -1,6 +1,7 @@
 import { realTimers } from '../run/clock.js';
 import type { History, Poll, RunEvent, RunHost, WatchAnswer, WatchState } from '../run/host.js';
 import { lowest, type RunOperation } from '../run/operation.js';
+import { FakeUndos } from './undos.js';
 
 /** A working step may need a wait to end, as behind a lock. So beside one, a wait takes real time, within these bounds. */
 const MIN_BUSY_MS = 1000;
@@ -23,6 +24,7 @@ export class FakeHost implements RunHost {
   hasHandler = false;
   /** The reason why the last run has diverged for good. */
   stuck: string | undefined;
+  readonly undos: FakeUndos;
   readonly #storedNames: () => string[];
   readonly #events: RunEvent[] = [];
   readonly #waits = new Map<string, Wait>();
@@ -35,6 +37,7 @@ export class FakeHost implements RunHost {
 
   constructor(storedNames: () => string[]) {
     this.#storedNames = storedNames;
+    this.undos = new FakeUndos(storedNames);
   }
 
   /** Returns a number that puts what happens in order. */
@@ -95,6 +98,14 @@ export class FakeHost implements RunHost {
 
   async stick(reason: string): Promise<void> {
     this.stuck = reason;
+  }
+
+  async oweUndo(step: string): Promise<void> {
+    this.undos.owe(step);
+  }
+
+  async settleUndo(step: string): Promise<void> {
+    this.undos.settle(step);
   }
 
   nowMs(): number {

@@ -187,6 +187,7 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
         timeout: float | None = None,
         independent: bool = False,
         keep_failure: bool = False,
+        undo: Callable[[], object] | Callable[[Any], object] | None = None,
     ) -> _T: ...
 
     @overload
@@ -201,6 +202,7 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
         timeout: float | None = None,
         independent: bool = False,
         keep_failure: bool = False,
+        undo: Callable[[], object] | Callable[[Any], object] | None = None,
     ) -> _T: ...
 
     @overload
@@ -215,6 +217,7 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
         timeout: float | None = None,
         independent: bool = False,
         keep_failure: bool = False,
+        undo: Callable[[], object] | Callable[[Any], object] | None = None,
     ) -> Any: ...
 
     def step(
@@ -228,10 +231,12 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
         timeout: float | None = None,
         independent: bool = False,
         keep_failure: bool = False,
+        undo: Callable[[], object] | Callable[[Any], object] | None = None,
     ) -> _T:
         """Runs a step like `unibus.IncomingJob.step`, and calls `work` on this thread.
 
         With a `timeout`, `work` runs on a daemon thread. Nothing can stop that thread, but after that time it can begin no step.
+        `undo` runs on a thread of its own.
         """
         finishing: Any = functools.partial(call_blocking, work) if callable(work) else work
         step = self._twin.step(
@@ -243,6 +248,7 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
             timeout=timeout,
             independent=independent,
             keep_failure=keep_failure,
+            undo=undo,
         )
         value: _T = run_here(step)
         return value

@@ -162,6 +162,12 @@ class BlockingSteps(_HandlerBound[StepRun]):
     async def skip_inner(self, step: RunOperation, note: str) -> None:
         self._run(lambda: self._twin.skip_inner(step, note))
 
+    async def owe_undo(self, step: RunOperation) -> None:
+        self._run(lambda: self._twin.owe_undo(step))
+
+    async def settle_undo(self, step: RunOperation) -> None:
+        self._run(lambda: self._twin.settle_undo(step))
+
     def _is_loose(self) -> bool:
         return this_thread.handler is not self._cancellation
 

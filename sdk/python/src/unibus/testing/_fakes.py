@@ -11,7 +11,7 @@ from types import MappingProxyType
 from typing import Any
 
 from .. import _wire, in_thread
-from .._attempts import IncomingJob, ValueJobHandler, attach, run_handler
+from .._attempts import IncomingJob, ValueJobHandler, attach
 from .._data import ABSENT, Content, Instance, JobAnswer, JobPayload, JobRequest, JobSignal, Payload
 from .._errors import CallError, PermanentError, UnibusError
 from .._exchange import running_loop
@@ -23,6 +23,7 @@ from .._services import IncomingCall, ValueCallHandler, answer
 from .._side_tasks import BranchPause, current_run
 from .._step_values import decode_step
 from .._steps import StepRun
+from .._undo_run import run_or_undo
 from ..sync import _handlers
 from ._contents import ENDPOINT, content_of, make_file_if_large, small_content
 from ._conversation import FakeConversation, FakeTurns
@@ -84,6 +85,7 @@ class _FakeAttempt:
         self.turns = conversation.host
         self.events: list[RunEvent] = []
         self.has_failed = False
+        self.is_cancelled = False
         self.code: str | None = None
         self.task: asyncio.Task[JobPayload | None] | None = None
         self.reports: list[str] = []
@@ -98,8 +100,9 @@ class _FakeAttempt:
         own = current_run.get(None)
         return own if isinstance(own, StepRun) and isinstance(own.host, FakeHost) and own.host.flows is self.flows else self._latest
 
-    def begin_run(self, events: list[RunEvent]) -> None:
+    def begin_run(self, events: list[RunEvent], due_undos: list[str] | None = None) -> None:
         self.host = FakeHost(self.flows, events, self._pause, self.cancellation)
+        self.host.past.due_undos = due_undos
         self._latest = StepRun("test", f"job {self.job}", self.host, advises=False)
 
     def cancellation(self) -> str | None:
@@ -243,7 +246,10 @@ class FakeJob(IncomingJob):
 
     def cancel(self, code: str = "cancelled") -> None:
         """Cancels the handler's task, as a queue does with ``cancelled`` or ``time-limit``. `run` then raises that `CallError`."""
-        self._attempt.code = code
+        undos = self._attempt.flows.steps.undos
+        if code == "cancelled" and (undos.cause is not None or undos.delays(self.cancel)):
+            return
+        self._attempt.code, self._attempt.is_cancelled = code, code == "cancelled"
         task = self._attempt.task
         if task is None or task.done():
             return
@@ -253,7 +259,41 @@ class FakeJob(IncomingJob):
             task.get_loop().call_soon_threadsafe(task.cancel)
 
     async def run(self, handler: ValueJobHandler, *, input: object = None) -> Content:
-        """Runs a handler, and returns its result. Raises what the handler raises. After a sleep or wait, it runs it again at once."""
+        """Runs a handler, and returns its result. Raises what the handler raises. After a sleep or wait, it runs it again at once.
+
+        After a `PermanentError` or a `cancel`, it runs the undos before it raises. If one fails, it raises that error, and the next `run`
+        goes on undoing.
+        """
+        attempt, undos = self._attempt, self._attempt.flows.steps.undos
+        if undos.cause is None:
+            try:
+                return await self._run_attempt(handler, input)
+            except Exception as error:
+                if not ((attempt.has_failed or attempt.is_cancelled) and undos.due()):
+                    raise
+                undos.cause, attempt.code = error, None
+            finally:
+                attempt.is_cancelled &= attempt.code is not None
+        while due := undos.due():
+            await self._run_undos(handler, input, due)
+        raise undos.cause
+
+    async def _run_undos(self, handler: ValueJobHandler, input: object, due: list[str]) -> None:
+        attempt = self._attempt
+        attempt.begin_run(attempt.events, due)
+        attempt.task = handler_task(run_or_undo(handler, self, input=input), name="unibus test")
+        try:
+            await _outcome_of(attempt.task, attempt.run)
+        except asyncio.CancelledError:
+            if not attempt.code:
+                raise
+        finally:
+            attempt.begin_run([])
+        if code := attempt.code:
+            attempt.code = None
+            raise CallError(code, "the attempt was cancelled")
+
+    async def _run_attempt(self, handler: ValueJobHandler, input: object) -> Content:
         attempt = self._attempt
         if attempt.has_failed:
             attempt.flows.keep_only_done()
@@ -261,7 +301,7 @@ class FakeJob(IncomingJob):
         while not attempt.code:
             attempt.begin_run(attempt.events)
             attempt.reply, failure = "", None
-            attempt.task = handler_task(run_handler(handler, self, input=input), name="unibus test")
+            attempt.task = handler_task(run_or_undo(handler, self, input=input), name="unibus test")
             try:
                 result = await _outcome_of(attempt.task, attempt.run)
                 if attempt.host.stuck:
@@ -276,6 +316,7 @@ class FakeJob(IncomingJob):
                 attempt.has_failed, failure = attempt.run.is_final or isinstance(chosen_error(error), PermanentError), error
                 raise
             finally:
+                attempt.flows.steps.undos.end_run()
                 attempt.conversation.on_run_ended(self.id, failure)
                 attempt.begin_run([])  # serves the calls of the test itself
         code, attempt.code = attempt.code, None

@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from .._data import Content
 from .._errors import CallError, UnibusError
 from .._step_values import encode_step
+from ._undos import FakeUndos
 
 _MAX_STEPS = 1000
 
@@ -16,6 +17,7 @@ class FakeSteps:
 
     def __init__(self, values: Mapping[str, object]) -> None:
         self.values = {name: encode_step(name, value) for name, value in values.items()}
+        self.undos = FakeUndos(self.values)
         self._waits: set[str] = set()
 
     def find(self, name: str) -> Content | None:
@@ -33,5 +35,5 @@ class FakeSteps:
         self._waits.add(wait)
 
     def _require_space(self) -> None:
-        if len(self.values) + len(self._waits) >= _MAX_STEPS:
+        if len(self.values) + len(self._waits) >= (1 if self.undos.cause is None else 2) * _MAX_STEPS:
             raise CallError("too-many-steps", f"a job has at most {_MAX_STEPS} steps")
