@@ -179,12 +179,12 @@ class GuidesTest(BusTest):
 
     @asynchronous
     async def test_saga_undoes_only_after_the_last_try(self) -> None:
-        for failures, refunds in (4, 0), (5, 1):
-            ship, refund = AsyncMock(side_effect=[*[ConnectionError()] * failures, None]), AsyncMock(return_value=None)
-            order = await Guide("job-steps.md", charge=AsyncMock(return_value=None), ship=ship, refund=refund).handler("order")
-            with self.assertRaises(Exception) if refunds else contextlib.nullcontext():
+        for last, refunds in (None, 0), (unibus.PermanentError("lost", "the parcel is lost"), 1):
+            ship, refund = AsyncMock(side_effect=[*[ConnectionError()] * 4, last]), AsyncMock(return_value=None)
+            order = await Guide("job-steps.md", reserve=str, release=str, charge=lambda: 7, ship=ship, refund=refund).handler("order")
+            with self.fails("lost") if refunds else contextlib.nullcontext():
                 await FakeJob("").run(order)
-            self.assertEqual((ship.await_count, refund.await_count), (5, refunds))
+            self.assertEqual((ship.await_count, refund.await_args_list), (5, [((7,),)] * refunds))
 
     @asynchronous
     async def test_reminder_and_first_of_two(self) -> None:

@@ -16,6 +16,7 @@ import './holds.js';
 import './final-errors.js';
 import './divergences.js';
 import './tries.js';
+import './undos.js';
 import './run-vectors.js';
 import './refusals.js';
 import './timeouts.js';

@@ -68,13 +68,15 @@ test('the guides to flows, output and values', async () => {
 
   assert.equal(await run('job-flows.md', 'job.spawn', { room }), 'HIGH TIDE');
   const effects: string[] = [];
-  await run('job-flows.md', "'stop'", { room, reserveGoods: () => effects.push('reserve'), releaseGoods: () => effects.push('release') });
+  const [reserve, release, charge] = ['reserve', 'release', 'charge'].map((effect) => () => effects.push(effect));
+  const ship = () => Promise.reject(new unibus.PermanentError('lost', 'The parcel is lost'));
+  await run('job-steps.md', 'undo:', { room, reserve, release, charge, ship, refund: (id: number) => effects.push(`refund ${id}`) });
   await run('job-flows.md', 'job.withdraw', { room });
   const [order, discount] = [await room.submit('order', 'tea'), await room.submit('discount', '')];
-  await order.signal('stop', '');
+  await assert.rejects(order.result(), { code: 'lost' });
   await until(async () => (await room.questions()).length === 1);
   await discount.answer('yes');
-  assert.deepEqual([(await order.result()).text, (await discount.result()).text, ...effects], ['stopped', 'yes', 'reserve', 'release']);
+  assert.deepEqual([(await discount.result()).text, ...effects], ['yes', 'reserve', 'charge', 'refund 2', 'release']);
   assert.equal(await run('job-output.md', 'job.emit', { room }), 'high tide ');
   assert.equal(await run('values.md', 'values.put', { room }), 'large');
 });

@@ -74,6 +74,8 @@ export class StepRun {
   readonly #errors: RunErrors;
   readonly #refusals = new Refusals(() => this.#warnings.givenUp(MAX_REFUSALS));
   #begun = 0;
+  /** Counts the steps with undos that work now. */
+  #undoableTries = 0;
   #asksInTurn = true;
   #isEnded = false;
   /** Is true once the steps have finished too. */
@@ -332,7 +334,9 @@ export class StepRun {
       this.fail(isPermanent ? new PermanentError(error.code, error.message) : error); // no fallback may take it for a failure of the work
       throw error;
     });
+    this.#undoableTries++;
     return await work().finally(async () => {
+      this.#undoableTries--;
       await this.#host.settleUndo?.(stored).catch(ignore); // it fails only after the signal has aborted
       this.abort.signal.throwIfAborted();
     });
@@ -416,6 +420,7 @@ export class StepRun {
   async #awaitSteps(finishing: Promise<void>): Promise<void> {
     const givenUp = deferred();
     const timer = setTimeout(() => {
+      if (this.#undoableTries > 0) return void timer.refresh(); // their effects would stay
       this.#warnings.lostSteps(FINISH_MS);
       givenUp.resolve();
     }, FINISH_MS);

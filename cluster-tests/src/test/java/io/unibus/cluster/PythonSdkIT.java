@@ -41,7 +41,8 @@ final class PythonSdkIT {
             "test_stops",
             "test_stored_errors",
             "test_sync",
-            "test_testing");
+            "test_testing",
+            "test_undos");
 
     @RegisterExtension
     final Scenario scenario = new Scenario();

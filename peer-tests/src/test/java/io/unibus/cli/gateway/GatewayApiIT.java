@@ -130,6 +130,7 @@ final class GatewayApiIT {
         useSchedules(alice);
         useFiles(alice, data.resolveSibling("large"));
         useFlows(alice);
+        useUndos(alice);
         listManyQuestions(alice);
         useValues(alice);
         converse(alice);
@@ -467,6 +468,28 @@ final class GatewayApiIT {
                         "the pause",
                         () -> alice.ask("jobs.get", job).text("stuck").isPresent());
         return nextJob(alice, work);
+    }
+
+    /** Lets a job fail with a step that has an undo. A program without undos cannot take it forward, and one with them ends it. */
+    private static void useUndos(DescribedProgram alice) throws Exception {
+        String service = QUEUE + ",'service':'order'";
+        String job = QUEUE + "," + idOf(alice.ask("jobs.submit", service + ",'attempts':1"));
+        Json plain = alice.open("work", service);
+        String stream = nextJob(alice, plain);
+        alice.ask("undos.owe", stream + ",'name':'reserve'");
+        alice.ask("steps.store", stream + ",'name':'reserve','text':''");
+        alice.ask("undos.settle", stream + ",'name':'reserve'");
+        alice.ask("finish", stream + ",'error':{'code':'sold-out','message':''}");
+        assertThat(alice.error(alice.begin("jobs.wait", job)).toString()).contains("undo-failed");
+        alice.ask("cancel", "'stream':" + plain);
+
+        Json work = alice.open("work", service + ",'runs_undos':true");
+        alice.ask("jobs.retry", job);
+        String undoing = nextJob(alice, work);
+        assertThat(alice.ask("runs.past", undoing).texts("undos")).containsExactly("reserve");
+        alice.ask("steps.store", undoing + ",'name':'reserve ↻undo','text':''");
+        alice.ask("finish", undoing);
+        assertThat(alice.error(alice.begin("jobs.wait", job)).toString()).contains("sold-out");
     }
 
     /** Fills more than one response with few questions, since JSON needs six bytes for a control character. */

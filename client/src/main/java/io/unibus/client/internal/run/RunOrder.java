@@ -367,13 +367,25 @@ final class RunOrder {
         }
         if (!hasParked
                 && !job.isCancelled()
-                && !run.requests().awaitQuietly(finished, RunTurns.FINISH_TIME)
+                && !awaitSteps()
                 && finished.complete(false)) {
             StepLog.unfinished(job, RunTurns.FINISH_TIME.toSeconds());
         }
         if (parksAtEnd()) {
             run.requests().awaitParked();
         }
+    }
+
+    /** Returns false if steps have not finished in their time. One with an undo has no such limit, since its effect would stay. */
+    private boolean awaitSteps() {
+        while (!run.requests().awaitQuietly(finished, RunTurns.FINISH_TIME)) {
+            if (query(parts -> parts.open()
+                    .working()
+                    .noneMatch(step -> step.option.undoOfStored().isPresent()))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private synchronized boolean parksAtEnd() {
