@@ -366,8 +366,10 @@ final class GatewayApiIT {
                 node.client(owner), owner, "plain", new HistoryPolicy(Duration.ofHours(1), 1 << 20), Map.of());
         String service = "'room':'plain','service':'parent'";
         alice.ask("jobs.submit", service);
-        String spawn = nextJob(alice, alice.open("work", service)) + ",'children':[{'name':'a','service':'nobody'}]";
+        String stream = nextJob(alice, alice.open("work", service));
+        String spawn = stream + ",'children':[{'name':'a','service':'nobody'}]";
 
+        alice.error(alice.begin("undos.owe", stream + ",'name':'reserve'"));
         alice.error(alice.begin("children.spawn", spawn));
         alice.ask("rooms.upgrade", "'room':'plain'");
 
@@ -480,7 +482,8 @@ final class GatewayApiIT {
         alice.ask("steps.store", stream + ",'name':'reserve','text':''");
         alice.ask("undos.settle", stream + ",'name':'reserve'");
         alice.ask("finish", stream + ",'error':{'code':'sold-out','message':''}");
-        assertThat(alice.error(alice.begin("jobs.wait", job)).toString()).contains("undo-failed");
+        alice.error(alice.begin("jobs.wait", job));
+        assertThat(alice.ask("jobs.get", job).text("error")).contains("undo-failed");
         alice.ask("cancel", "'stream':" + plain);
 
         Json work = alice.open("work", service + ",'runs_undos':true");
@@ -489,7 +492,8 @@ final class GatewayApiIT {
         assertThat(alice.ask("runs.past", undoing).texts("undos")).containsExactly("reserve");
         alice.ask("steps.store", undoing + ",'name':'reserve ↻undo','text':''");
         alice.ask("finish", undoing);
-        assertThat(alice.error(alice.begin("jobs.wait", job)).toString()).contains("sold-out");
+        alice.error(alice.begin("jobs.wait", job));
+        assertThat(alice.ask("jobs.get", job).text("error")).contains("sold-out");
     }
 
     /** Fills more than one response with few questions, since JSON needs six bytes for a control character. */

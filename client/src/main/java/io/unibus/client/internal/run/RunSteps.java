@@ -79,9 +79,7 @@ public final class RunSteps {
     /** Returns the run of a job for a child process. It keeps its slot while it waits, since an idle process is expensive. Interrupts cancel nothing. */
     public static RunSteps forProcess(IncomingJob job) {
         RunSteps run = ((Provider) job).steps();
-        if (run.undoing.isPresent()) {
-            throw run.undoing.get().refusal("a script has none");
-        }
+        RunUndos.requireForward(job);
         run.host.keepSlot(PROCESS_IDLE_TIME);
         run.waits.failOnInterrupts();
         run.order.ignoreLateness();

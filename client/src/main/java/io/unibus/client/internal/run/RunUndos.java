@@ -22,11 +22,18 @@ public final class RunUndos {
     }
 
     /** Returns the error for a stored step whose undo a worker cannot find. Another worker, or a deployment, may have it. */
-    public static CallException missing(String step, String why) {
+    static CallException missing(String step, String why) {
         return new CallException(
                 "undo-missing",
                 "the step '" + step + "' had an undo, but " + why
                         + ": deploy a handler that reaches this step with its undo, or cancel the job with --force");
+    }
+
+    /** Fails the attempt at a job that is undoing, for a handler that knows no undos, and would take it forward. */
+    public static void requireForward(IncomingJob job) {
+        if (job instanceof RunHost.Provider provider && provider.host().isUndoing()) {
+            throw missing(provider.host().dueUndos().get(0), "the program of this worker runs no undos");
+        }
     }
 
     /** Refuses a step that no replay could find, since that skips the steps around it. */

@@ -95,11 +95,6 @@ final class UndoRun {
         }
     }
 
-    /** Returns the error of a handler that cannot undo anything. */
-    RuntimeException refusal(String why) {
-        return RunUndos.missing(due.get(due.size() - 1), why);
-    }
-
     Optional<String> stepOf(Throwable thrown) {
         return undos.flatMap(steps -> steps.stepOf(thrown));
     }
