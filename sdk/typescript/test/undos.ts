@@ -70,7 +70,11 @@ test('the final failure undoes all branches', async () => {
     throw new PermanentError('sold-out', 'Nothing is left');
   };
 
-  await assertEnds((job) => Promise.all([job.sleep('long', 3_600_000), later(job), reserve(job, 'b')]), 'sold-out', '+a +b +c tail -c -b -a');
+  await assertEnds(
+    (job) => Promise.all([job.sleep('long', 3_600_000), later(job), reserve(job, 'b')]),
+    'sold-out',
+    '+a +b +c tail -c -b -a',
+  );
 });
 
 test('an undo has the tries of its step, and the next run goes on', async (t) => {

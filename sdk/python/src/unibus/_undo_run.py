@@ -111,7 +111,9 @@ class _UndoRun:
             value = decode_step(stored)
             typed = value if undo.type is None else _typed.convert(value, undo.type, f"the value of the step {step!r}")
             function = functools.partial(function, typed)
-        await call_work(enclosing_steps.get()[-1], (lambda: asyncio.to_thread(_call_blocking, function)) if self._replay.is_blocking else function)
+        await call_work(
+            enclosing_steps.get()[-1], (lambda: asyncio.to_thread(_call_blocking, function)) if self._replay.is_blocking else function
+        )
         return ""
 
 

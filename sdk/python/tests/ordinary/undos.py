@@ -38,7 +38,7 @@ async def handle(job: unibus.IncomingJob) -> None:
 
     async def await_go(effect: str) -> None:
         order.write(effect)
-        while not order.may_go():
+        while not order.may_go():  # noqa: ASYNC110 - it waits for a file
             await asyncio.sleep(0.05)
 
     async def undo(word: str) -> None:

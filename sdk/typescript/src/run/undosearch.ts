@@ -84,7 +84,8 @@ export class UndoSearch implements RunHost {
   /** Never asks to park, since the end of the undos ends this run. */
   watch(_: readonly RunOperation[], state: WatchState): Promise<WatchAnswer> {
     realTimers.clearTimeout(this.#timer);
-    if (state === 'idle' && this.#onEnd) this.#timer = realTimers.setTimeout(() => this.end(), Math.min(this.#patienceMs, LONGEST_TIMER_MS));
+    if (state === 'idle' && this.#onEnd)
+      this.#timer = realTimers.setTimeout(() => this.end(), Math.min(this.#patienceMs, LONGEST_TIMER_MS));
     return state === 'resuming' ? Promise.resolve({}) : new Promise(ignore);
   }
 

@@ -118,7 +118,7 @@ final class UndoWorkersIT {
         JobHandle broken = submit("broken a broken b fail");
 
         assertEnd(failing, "sold-out", "failing", "+a +flaky error -flaky -a");
-        assertThat(failing.retry()).isFalse();
+        assertThatThrownBy(failing::retry).hasMessageContaining("job-undone");
         assertEnd(broken, "undo-failed", "broken", "+a +broken +b -b");
         letGo("broken");
         assertThat(broken.retry()).isTrue();

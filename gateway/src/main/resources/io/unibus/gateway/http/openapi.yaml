@@ -594,6 +594,7 @@ paths:
       - $ref: "#/components/parameters/confirms_end"
       - $ref: "#/components/parameters/takes_files"
       - $ref: "#/components/parameters/park_at_once"
+      - $ref: "#/components/parameters/runs_undos"
       responses:
         "200":
           description: Events.
@@ -924,6 +925,46 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/SignalWait"
+        default:
+          $ref: "#/components/responses/Problem"
+  /streams/{stream}/owe-undo:
+    post:
+      operationId: undos.owe
+      summary: "Begin a try of a step with an undo, for which a cancel of the incoming job then waits"
+      parameters:
+      - $ref: "#/components/parameters/stream"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/UndoableStep"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /streams/{stream}/settle-undo:
+    post:
+      operationId: undos.settle
+      summary: "End a try of a step with an undo, after its value is stored or its work has failed"
+      parameters:
+      - $ref: "#/components/parameters/stream"
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SettledStep"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
         default:
           $ref: "#/components/responses/Problem"
   /streams/{stream}/past:
@@ -1863,6 +1904,12 @@ components:
       schema:
         type: boolean
       description: "Makes a job park as soon as its handler only waits, so that the handler lends no slot."
+    runs_undos:
+      name: runs_undos
+      in: query
+      schema:
+        type: boolean
+      description: "Promises to take no job forward that is undoing. Without it, the attempts at such a job fail as `undo-missing`."
     name:
       name: name
       in: path
@@ -3580,6 +3627,14 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/RunEvent"
+        undos:
+          type: array
+          items:
+            type: string
+          description: "Is there if the job is undoing, and has the stored steps whose undos have yet to run."
+        may_diverge:
+          type: boolean
+          description: A manager has let this run take another path than its past.
         outcomes:
           type: array
           items:
@@ -3726,6 +3781,13 @@ components:
           type: integer
           format: int64
           description: The waiting and delayed jobs whose replays diverge.
+    SettledStep:
+      type: object
+      required:
+      - name
+      properties:
+        name:
+          type: string
     SharedValue:
       type: object
       required:
@@ -3943,6 +4005,13 @@ components:
           items:
             $ref: "#/components/schemas/Turn"
         next:
+          type: string
+    UndoableStep:
+      type: object
+      required:
+      - name
+      properties:
+        name:
           type: string
     UnstoredJob:
       type: object
