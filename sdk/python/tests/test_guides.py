@@ -163,6 +163,9 @@ class GuidesTest(BusTest):
         await guide.run("cron=")
         self.assertEqual([job.service for job in await room.jobs()], ["remind", "remind"])
         self.assertEqual([schedule.zone for schedule in await room.schedules()], ["Europe/Berlin"])
+        await guide.run("if_busy=")
+        job = FakeJob("", tick=datetime(2030, 1, 7, tzinfo=timezone.utc))
+        self.assertEqual((await job.run(await guide.handler("report"))).text, "the week before 2030-01-07")
 
     @asynchronous
     async def test_typed_values(self) -> None:
@@ -212,6 +215,7 @@ class FlowGuidesTest(BusTest):
         self.assertEqual(result.json(), ["A", "deadline"])
         result = await FakeJob('["de"]', children={"text[de]": "Flut"}).run(await guide.handler("publish"))
         self.assertEqual(result.json(), ["Flut"])
+        self.assertEqual((await FakeJob('["a", "b"]', children={"read": ""}).run(await guide.handler("load"))).json(), 2)
 
     @asynchronous
     async def test_questions(self) -> None:

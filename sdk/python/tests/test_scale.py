@@ -37,6 +37,24 @@ class ScaleTest(BusTest):
             self.assertEqual((await (await queue.submit("many")).result()).json(), list(range(1000)))
 
     @asynchronous
+    async def test_long_list_is_checked_first_and_joined_in_parts(self) -> None:
+        async def parent(job: unibus.IncomingJob) -> list[object]:
+            rows = [JobRequest("nobody")] * (9000 if job.text == "many" else 5001)
+            children = await job.spawn_all("row", [*rows, JobRequest("echo", "last", key="k" if job.text == "key" else None)])
+            await job.join(children[-1:])
+            outcomes = await job.join(children, timeout=0, return_exceptions=True)
+            return [len(outcomes), *(each.code if isinstance(each, unibus.CallError) else each.text for each in outcomes[-2:])]
+
+        queue = await self.alice.create_room(queue=True, history=unibus.Retention(max_bytes=8 << 20))
+        async with queue.work("echo", echo), queue.work("import", parent):
+            for text, code, advice in ("many", "too-many-children", "room resize"), ("key", "invalid-child", "key"):
+                job = await queue.submit("import", text)
+                with self.fails(code, advice):
+                    await job.result()
+                self.assertFalse((await job.info()).children)
+            self.assertEqual((await (await queue.submit("import")).result()).json(), [5002, "deadline", "last"])
+
+    @asynchronous
     async def test_watches_hold_back_no_call(self) -> None:
         queue, bobs = await self.shared_room(queue=True)
         async with contextlib.AsyncExitStack() as stack:

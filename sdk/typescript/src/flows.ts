@@ -20,7 +20,7 @@ export interface WaitOptions {
 }
 
 export interface SignalOptions extends WaitOptions {
-  /** The endpoints that are accepted. By default, these are the room's owners and the submitter of the root job. */
+  /** The endpoints that are accepted. By default, these are the managers of the service and the submitter of the root job. */
   allow?: readonly string[] | undefined;
 }
 

@@ -12,6 +12,8 @@ import type { Fields } from './wire.js';
 
 type Request = <T>(method: string, params: Fields) => Promise<T>;
 
+const NAMES_AT_ONCE = 5000;
+
 /** Polls a wait or a spawn, whose value is one field of the answer. */
 async function poll<T>(request: Request, method: string, params: Fields, field = ''): Promise<Poll<T>> {
   const answer = await request<Fields & { endedMs?: number }>(method, { ...params, pending: true });
@@ -39,7 +41,14 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
   const spawn: FlowStore['spawn'] = (name, requests) =>
     withCopies(async (copies) => {
       const spawned: ChildJob[] = [];
-      for (const children of await inBatches(requests, contents, copies).catch(refuse)) {
+      const batches = await inBatches(requests, contents, copies).catch(refuse);
+      if (batches.length > 1) {
+        // The gateway checks the whole list first, so that one that it refuses has no child.
+        const terms = requests.map((each) => ({ ...each, body: '' }));
+        const parts = await inBatches(terms, contents, copies);
+        for (const children of parts) await request('children.spawn', { name, children, announce: true, more: children !== parts.at(-1) });
+      }
+      for (const children of batches) {
         const batch = await poll<ChildJob[]>(request, 'children.spawn', { name, children }, 'children');
         if (batch === 'pending') return batch;
         spawned.push(...batch.value);
@@ -50,17 +59,22 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
     emit,
     spawn: async (name, requests) => (requests.length === 0 ? { value: [] } : await submitting(requests, () => spawn(name, requests))),
     async join(name, children, options) {
+      let listed = 0;
+      for (; children.length - listed > NAMES_AT_ONCE; listed += NAMES_AT_ONCE) {
+        await request('children.join', { name, children: children.slice(listed, listed + NAMES_AT_ONCE), listed, more: true });
+      }
       const outcomes: ChildOutcome[] = [];
       let endedMs: number | undefined;
       while (outcomes.length < children.length) {
         const page = await poll<ChildOutcome[]>(
           request,
           'children.join',
-          { ...options, name, children, offset: outcomes.length },
+          { ...options, name, children: children.slice(listed), listed, offset: outcomes.length },
           'outcomes',
         );
         if (page === 'pending') return page;
         outcomes.push(...page.value);
+        listed = children.length;
         endedMs ??= page.endedMs;
       }
       return { value: await Promise.all(outcomes.map(load)), endedMs };

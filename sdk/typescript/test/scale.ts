@@ -35,6 +35,23 @@ test('flows: 1,000 children come back in pages and files', async () => {
   assert.deepEqual((await (await queue.submit('split', '', { attempts: 1 })).result()).json(), [1000, 7]);
 });
 
+test('flows: a long list is checked first, and joined in parts', async () => {
+  const queue = await alice.createRoom('flows.long', { queue: true, history: { maxBytes: 8 << 20 } });
+  await using _children = await queue.work('echo', ({ text }) => text);
+  await using _parents = await queue.work('import', async ({ text, spawnAll, join, joinSettled }) => {
+    const rows = Array.from({ length: Number(text) }, () => ({ service: 'nobody' }));
+    const children = await spawnAll('row', [...rows, { service: 'echo', body: 'last' }]);
+    await join(children.slice(-1));
+    const outcomes = await joinSettled(children, { timeoutMs: 0 });
+    return [outcomes.length, outcomes.at(-2)?.error?.code, outcomes.at(-1)?.result?.text];
+  });
+
+  const refused = await queue.submit('import', '9000');
+  await assert.rejects(refused.result(), { code: 'too-many-children', message: /room resize/ });
+  assert.equal((await queue.job(refused.id)).children?.length ?? 0, 0);
+  assert.deepEqual((await (await queue.submit('import', '5001')).result()).json(), [5002, 'deadline', 'last']);
+});
+
 test('flows: watches keep no other stream out, and free their places', async () => {
   const queue = await alice.createRoom('flows.watches', { queue: true });
   const watches = await Promise.all(Array.from({ length: 1024 }, () => queue.values.watch()));

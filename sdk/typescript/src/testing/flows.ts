@@ -9,7 +9,7 @@ import type { Body, ChildJob, ChildRequest, Content, JobSignal } from '../types.
 import { contentOf, ENDPOINT, smallContentOf } from './content.js';
 import type { FakeHost } from './host.js';
 
-const MAX_CHILDREN = 1000;
+const MAX_CHILDREN = 100_000;
 
 /** A child of a fake job, with its content and its options. */
 export type SpawnedChild = ChildJob & Omit<ChildRequest, 'body'> & WithJson<Content>;
@@ -53,12 +53,13 @@ export class FakeFlows implements FlowStore {
   }
 
   async spawn(_name: string, requests: NamedRequest[]): Promise<Poll<ChildJob[]>> {
+    const count = this.children.size + requests.filter(({ name }) => !this.children.has(name)).length;
+    if (count > MAX_CHILDREN) throw new PermanentError('too-many-children', `A job has at most ${MAX_CHILDREN} children`);
     return { value: requests.map((request) => ({ name: request.name, id: (this.children.get(request.name) ?? this.#add(request)).id })) };
   }
 
   #add({ body = new Uint8Array(), ...request }: NamedRequest & { key?: string }): SpawnedChild {
     if (request.key !== undefined) throw new PermanentError('invalid-child', 'A child has no key: its name makes it unique');
-    if (this.children.size >= MAX_CHILDREN) throw new PermanentError('too-many-children', `A job has at most ${MAX_CHILDREN} children`);
     const child = Object.assign(contentOf(body), request, { id: randomBytes(16).toString('hex') });
     this.children.set(child.name, child);
     return child;

@@ -23,7 +23,7 @@ from ._contents import ENDPOINT, content_of, make_file_if_large
 from ._questions import FakeQuestions
 from ._steps import FakeSteps
 
-_MAX_CHILDREN = 1000
+_MAX_CHILDREN = 100_000
 
 
 class FakeFlows:
@@ -62,7 +62,7 @@ class FakeFlows:
         return Ended(None, ended) if ended else None
 
     async def spawn(self, name: str, children: dict[str, JobRequest], options: list[Json]) -> Ended[list[ChildJob]]:
-        if len(self.spawned | children) > _MAX_CHILDREN:
+        if len(self.spawned) + sum(child not in self.spawned for child in children) > _MAX_CHILDREN:
             raise PermanentError("too-many-children", f"a job has at most {_MAX_CHILDREN} children")
         for child, request in children.items():
             if request.key is not None:

@@ -152,7 +152,7 @@ final class FlowPromisesTest {
     void childThatCanNeverRunFailsItsParent() {
         Map<String, List<JobRequest>> plans = Map.of(
                 "many",
-                Collections.nCopies(1_001, CHILD),
+                Collections.nCopies(100_001, CHILD),
                 "deep",
                 List.of(JOB.text("deep")),
                 "key",
@@ -274,7 +274,7 @@ final class FlowPromisesTest {
     }
 
     @Test
-    void childHearsTheSubmitterOfTheTopmostJobAndNotItsWorker() {
+    void childHearsTheSubmitterOfTheTopmostJobAndNoOtherGuest() {
         upgradeAndWork(job -> {
             if (job.text().isEmpty()) {
                 joinAll(job, List.of(JOB.text("inner")));
@@ -282,13 +282,17 @@ final class FlowPromisesTest {
                 job.reply(job.waitForSignal("go").text());
             }
         });
+        SimulatedPeer dave = scene.started(world.invite(scene.room, "dave"));
+        world.alice.in(scene.room).allow(dave.endpoint(), MemberRights.parse("read,call"));
+        world.alice.in(scene.room).allow(world.carol.endpoint(), MemberRights.parse("read,call,serve:child"));
         JobHandle top = scene.jobs(world.carol).submit(JOB);
         world.time.pass(MOMENT);
-        JobHandle child = seenBy(world.bob, top.details().children().get(0).id());
+        JobHandle child = seenBy(dave, top.details().children().get(0).id());
 
-        assertThat(child.signal("go", "bob")).isTrue();
-        assertThat(child.signal("go", "bob")).isFalse();
-        assertRefused("signal-repeated", () -> child.signal("go", "again"));
+        assertRefused("signal-ignored", () -> child.signal("go", "dave"));
+        assertThat(child.signal("other", "dave")).isTrue();
+        assertThat(child.signal("other", "dave")).isFalse();
+        assertRefused("signal-repeated", () -> child.signal("other", "again"));
         world.time.pass(PARKED);
         assertThat(child.details().awaitedSignal()).contains("go");
         assertThat(child.details().due()).isEmpty();
@@ -350,7 +354,8 @@ final class FlowPromisesTest {
 
     @Test
     void unheardSignalsLeaveSpaceForTheApprovalAndForNewJobs() {
-        upgradeAndWork(job -> job.reply(job.waitForSignal("go").text()));
+        SignalWait ofAlice = SignalWait.named("go").allow(List.of(world.alice.endpoint()));
+        upgradeAndWork(job -> job.reply(job.waitForSignal(ofAlice).orElseThrow().text()));
         JobHandle job = scene.submit(JOB);
         JobHandle seen = seenBy(world.carol, job.id());
 
@@ -358,9 +363,7 @@ final class FlowPromisesTest {
                 "queue-full", () -> IntStream.range(0, 20).forEach(i -> seen.signal("n" + i, "x".repeat(60_000))));
 
         assertThat(seen.signal("n0", "x".repeat(60_000))).as("a repetition").isFalse();
-        assertThat(seen.signal("go", "x".repeat(60_000)))
-                .as("what it waits for")
-                .isTrue();
+        assertRefused("signal-ignored", () -> seen.signal("go", "x".repeat(60_000))); // it has the space of what the job waits for
         assertThat(seenBy(world.bob, job.id()).signal("early", "")).isTrue();
         JobHandle idle = seenBy(world.carol, scene.submit(JOB).id());
         world.time.pass(Duration.ofSeconds(1));

@@ -19,6 +19,7 @@ import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepOption;
+import io.unibus.protocol.chain.MemberRights;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -167,7 +168,8 @@ final class JobStoryTest {
                         .orElseThrow(() -> JobFailureException.permanent("late", "no signal"))
                         .text()));
         QueueScene.assertFails("late", job);
-        seenBy(world.bob, job).signal("go", "no");
+        world.alice.in(scene.room).allow(world.carol.endpoint(), MemberRights.parse("read,call"));
+        seenBy(world.carol, job).signal("go", "no");
         job.signal("go", "yes");
         job.retry();
 

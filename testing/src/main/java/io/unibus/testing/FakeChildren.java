@@ -46,15 +46,20 @@ final class FakeChildren {
     @GuardedBy("this")
     private int countAtLastRun;
 
+    /** Refuses a list with which the job would have too many children. */
+    synchronized void requireSpaceFor(Set<String> names) {
+        Set<String> known = children.keySet();
+        if (known.size() + names.stream().filter(name -> !known.contains(name)).count() > QueueLimits.MAX_CHILDREN) {
+            throw JobFailureException.permanent(
+                    "too-many-children", "a job has at most 100000 children: let its children spawn the rest");
+        }
+    }
+
     /** Returns the child of that name, which is the given one if it is the first. */
     synchronized ChildJob spawn(ChildJob job, JobRequest request, Supplier<ChildRunner> runner) {
         FakeLimits.requireName("child", job.name());
         if (request.key().isPresent()) {
             throw JobFailureException.permanent("invalid-child", "a child has a name, and no key: leave the key out");
-        }
-        if (!children.containsKey(job.name()) && children.size() >= QueueLimits.MAX_CHILDREN) {
-            throw JobFailureException.permanent(
-                    "too-many-children", "a job has at most 1000 children: let its children spawn the rest");
         }
         return children.computeIfAbsent(job.name(), name -> new Child(job, request, runner.get()))
                 .job();
@@ -83,7 +88,7 @@ final class FakeChildren {
         for (String name : open(awaited)) {
             run(named(name)).ifPresent(this::end);
         }
-        List<String> stillOpen = open(awaited);
+        Set<String> stillOpen = Set.copyOf(open(awaited));
         for (String name : awaited) {
             Optional<CallException> error = outcomeOf(name).error().filter(any -> !stillOpen.contains(name));
             if (error.isPresent()) {

@@ -4,14 +4,13 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.queue.flow.ChildTerms;
 import io.unibus.client.internal.queue.record.QueueLimits;
-import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.run.RunAdvice;
 import io.unibus.client.internal.run.RunSteps;
 import io.unibus.client.internal.run.StepValue;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.ChildOutcome;
-import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobAnswer;
 import io.unibus.client.job.JobContent;
@@ -63,7 +62,6 @@ public final class FakeJob implements IncomingJob {
     private final int depth;
     private String id = randomId();
     private JobRequest options = JobRequest.to("test");
-    private TeamTerms team = TeamTerms.NONE;
     private Optional<Instant> tick = Optional.empty();
     private int attempt = 1;
     private Endpoint submitter;
@@ -164,26 +162,24 @@ public final class FakeJob implements IncomingJob {
 
     /** Sets the tenant, which its children inherit. */
     public FakeJob tenant(String tenant) {
-        team = new TeamTerms(tenant, team.tags(), IfBusy.WAIT, 0, false);
+        options = options.tenant(tenant);
         return this;
     }
 
     @Override
     public Optional<String> tenant() {
-        return Optional.of(team.tenant()).filter(name -> !name.isEmpty());
+        return options.tenant();
     }
 
     /** Sets a tag, which its children inherit. */
     public FakeJob tag(String name, String value) {
-        Map<String, String> tags = new java.util.HashMap<>(team.tags());
-        tags.put(name, value);
-        team = new TeamTerms(team.tenant(), tags, IfBusy.WAIT, 0, false);
+        options = options.tag(name, value);
         return this;
     }
 
     @Override
     public Map<String, String> tags() {
-        return team.tags();
+        return options.tags();
     }
 
     /** Sets the time for which a schedule has made the job. */
@@ -511,6 +507,7 @@ public final class FakeJob implements IncomingJob {
     @Override
     public List<ChildJob> storeChildren(Map<String, JobRequest> requests) {
         requireRunning();
+        children.requireSpaceFor(requests.keySet());
         List<ChildJob> spawned = new ArrayList<>();
         requests.forEach((name, request) -> {
             ChildJob child = new ChildJob(name, randomId());
@@ -526,7 +523,7 @@ public final class FakeJob implements IncomingJob {
         FakeJob child = new FakeJob(request.content(), WORKER, childHandlers, depth + 1)
                 .id(childId)
                 .name("worker");
-        child.options = request;
+        child.options = ChildTerms.inherit(request, tenant(), tags());
         return child;
     }
 

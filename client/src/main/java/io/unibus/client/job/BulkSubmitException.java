@@ -22,7 +22,7 @@ public final class BulkSubmitException extends RuntimeException {
         return accepted;
     }
 
-    /** Returns the failure of the next job. After an {@link OutcomeUnknownException}, further jobs may be stored too. */
+    /** Returns the failure of the next job. After an {@link OutcomeUnknownException}, any later jobs may be stored too. */
     public ClientException reason() {
         return reason;
     }

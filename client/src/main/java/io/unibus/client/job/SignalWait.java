@@ -20,7 +20,7 @@ public final class SignalWait {
         this.timeout = timeout;
     }
 
-    /** Returns an endless wait that accepts the room's owners and the submitter of the root job. A name has at most 200 bytes. */
+    /** Returns an endless wait that accepts the managers of the service and the root job's submitter. A name has at most 200 bytes. */
     public static SignalWait named(String name) {
         return new SignalWait(QueueLimits.requireSignal(name), Set.of(), Optional.empty());
     }

@@ -63,6 +63,15 @@ final class FlowOperations {
             }
         }
         JobStream stream = WorkOperations.streamOf(request, params);
+        if (params.bool("announce").orElse(false)) {
+            String spawn = params.requiredText("name");
+            boolean isLast = !params.bool("more").orElse(false);
+            request.succeed(stream.use(job -> {
+                stream.programRun().host().announce(spawn, children, isLast);
+                return Json.object().with("asleep", false);
+            }));
+            return;
+        }
         FileOperations.storeJobs(
                 request,
                 List.copyOf(children.values()),
@@ -81,11 +90,16 @@ final class FlowOperations {
         JobStream stream = WorkOperations.streamOf(request, params);
         String name = params.requiredText("name");
         Params.requireArray(params, "children");
-        List<String> children = params.texts("children");
+        JoinPager pager = stream.joins();
+        long listed = Params.within(params, "listed", 0, Integer.MAX_VALUE).orElse(0L);
+        List<String> children = pager.list(name, (int) listed, params.texts("children"));
+        if (params.bool("more").orElse(false)) {
+            request.succeed(Json.object().with("asleep", false));
+            return;
+        }
         Optional<Duration> timeout = Params.duration(params, "timeout_ms");
         int offset =
                 Params.within(params, "offset", 0, children.size()).orElse(0L).intValue();
-        JoinPager pager = stream.joins();
         Optional<JoinPager.Joined> kept = pager.unfinished(name, children);
         request.succeed(RunOperations.await(
                 stream,

@@ -3033,6 +3033,11 @@ components:
         offset:
           type: integer
           format: int64
+        listed:
+          type: integer
+          format: int64
+        more:
+          type: boolean
         pending:
           type: boolean
     Limits:
@@ -3167,6 +3172,10 @@ components:
         name:
           type: string
         pending:
+          type: boolean
+        announce:
+          type: boolean
+        more:
           type: boolean
     NewJobs:
       type: object

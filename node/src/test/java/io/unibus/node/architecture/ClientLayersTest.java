@@ -50,6 +50,7 @@ final class ClientLayersTest {
             "queue.log",
             "queue.search",
             "queue.question",
+            "queue.flow",
             "queue.story",
             "queue.output",
             "queue.conversation",

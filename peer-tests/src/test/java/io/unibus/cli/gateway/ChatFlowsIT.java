@@ -2,6 +2,7 @@ package io.unibus.cli.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.BrowserScript;
@@ -52,7 +53,7 @@ class ChatFlowsIT {
 
             script.on("go on", turns::release)
                     .on("wake the job", () -> asking.signal("other", ""))
-                    .on("answer elsewhere", () -> asking.signal("second", "no"))
+                    .on("answer elsewhere", () -> assertThatThrownBy(() -> asking.signal("second", "no")).hasMessageContaining("ignores yours"))
                     .run(chat.inputReader(UTF_8).readLine(), MARKUP);
         }
     }

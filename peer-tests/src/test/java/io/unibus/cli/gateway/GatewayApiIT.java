@@ -314,6 +314,7 @@ final class GatewayApiIT {
         assertThat(alice.item(output).text("text")).contains("hi");
 
         String spawn = stream + ",'children':[{'name':'a','service':'child'},{'name':'b','service':'nobody'}]";
+        alice.ask("children.spawn", spawn + ",'name':'list','announce':true,'more':false");
         String second = QUEUE + ","
                 + idOf((JsonMap)
                         alice.ask("children.spawn", spawn).array("children").get(1));
@@ -325,7 +326,10 @@ final class GatewayApiIT {
         Json children = alice.open("work", QUEUE + ",'service':'child','inline_limit':65536");
         alice.ask("finish", nextJob(alice, children) + ",'text':'" + "x".repeat(70_000) + "'");
         stream = nextJob(alice, parents);
-        assertThat(alice.ask("children.join", stream + join).array("outcomes")).hasSize(2);
+        alice.ask("children.join", stream + ",'name':'join a','children':['a'],'more':true");
+        assertThat(alice.ask("children.join", stream + ",'name':'join a','children':['b'],'listed':1")
+                        .array("outcomes"))
+                .hasSize(2);
 
         String wait = ",'name':'signal go','signal':'go'";
         alice.ask("jobs.signal", job + ",'name':'other'");

@@ -100,8 +100,12 @@ final class FlowCommandsIT {
                 """);
         JobHandle job = jobs.submit(JobRequest.to("report").attempts(1));
         String signal = "job signal flows " + job.id() + " approve ";
-        succeed(signal + "no");
-        assertFails("alice", signal + "no", 1, "only the first one counts");
+        Polling.everyMillis(50)
+                .await("the wait", () -> job.details().awaitedSignal().isPresent());
+        assertFails("alice", signal + "no", 1, "(signal-ignored)");
+        String other = "job signal flows " + job.id() + " other no";
+        succeed(other);
+        assertFails("alice", other, 1, "only the first one counts");
         assertFails("alice", signal + "yes", 1, "(signal-repeated)");
         Polling.everyMillis(50)
                 .await("the wait", () -> job.details().awaitedSignal().isPresent());

@@ -7,6 +7,7 @@ import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.inspect.JobChange;
+import io.unibus.client.internal.queue.flow.SignalCheck;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.DeletionMarks;
@@ -203,9 +204,13 @@ final class QueueHandle implements JobHandle {
                 new QueueRecord.Signal(id, name, new QueueContent(type, QueueLimits.copyOfSmall("a signal", bytes)));
         log.host().requireFlows("signals");
         log.host().epochs().ownRights().requireCall(latest().terms().service());
+        return new SignalCheck(log, record).around(() -> store(record));
+    }
+
+    private boolean store(QueueRecord.Signal record) {
         RecordVerdict verdict = reserve.write(record);
-        // The ledger stores signals until a cancelled handler has stopped, but no wait can get them.
-        if (verdict.kind() == RecordVerdict.Kind.IGNORED || isCancelling()) {
+        // The ledger stores signals until a cancelled handler has stopped and its undos have run, but no wait can get them.
+        if (verdict.kind() == RecordVerdict.Kind.IGNORED || hasStopped()) {
             throw ended();
         }
         return switch (verdict.kind()) {
@@ -225,7 +230,7 @@ final class QueueHandle implements JobHandle {
 
     private ProblemException ended() {
         return new ProblemException(
-                409, "job-ended", "Job " + id + " has ended, and takes no signal. See how with `unibus job show`.");
+                409, "job-ended", "Job " + id + " has ended or is ending, and takes no signal. See how with `unibus job show`.");
     }
 
     /** Refuses a signal that the ledger has dropped for its name, unless the job has the same content from this member. */
@@ -249,9 +254,9 @@ final class QueueHandle implements JobHandle {
         }
     }
 
-    private boolean isCancelling() {
+    private boolean hasStopped() {
         synchronized (live) {
-            return latest().isCancelling();
+            return latest().isStopping() || job.undo().hasBegun();
         }
     }
 

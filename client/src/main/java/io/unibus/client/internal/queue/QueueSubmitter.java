@@ -1,16 +1,19 @@
 package io.unibus.client.internal.queue;
 
 import io.unibus.client.ClientException;
+import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.log.DelayOrder;
 import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueFiles;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.log.SubmitWindow;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.BoundedWaits;
@@ -18,8 +21,12 @@ import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Writes new jobs into a queue. Thread-safe. */
 final class QueueSubmitter {
@@ -53,7 +60,7 @@ final class QueueSubmitter {
     private JobHandle store(JobRequest request) {
         QueueRecord.Submit record = recordOf(request);
         PendingWrite write = new PendingWrite();
-        write.offerJob(record, 0, log.host().runtime().millis());
+        write.offerJob(record, 0, new DelayOrder(log.host().runtime().instant()).stays(request));
         return handleOf(request, write(write, record.content()));
     }
 
@@ -110,23 +117,40 @@ final class QueueSubmitter {
                     accepted.add(store(all.get(accepted.size())));
                     continue;
                 }
-                PendingWrite write = new PendingWrite();
-                int bytes = log.writer().sharedBytes();
-                long now = log.host().runtime().millis();
-                int next = accepted.size();
-                while (next < all.size()
-                        && isSmall(all.get(next))
-                        && write.offerJob(recordOf(all.get(next)), bytes, now)) {
-                    next++;
-                }
-                log.writer()
-                        .writeAndAwait(write)
-                        .forEach(effect -> accepted.add(handleOf(all.get(accepted.size()), effect)));
+                storeFirstOf(all.subList(accepted.size(), all.size()), accepted);
             }
         } catch (ClientException e) {
             throw new BulkSubmitException(accepted, e);
         }
         return accepted;
+    }
+
+    /** Stores the next small jobs, and adds their handles up to the first job that is not accepted. */
+    private void storeFirstOf(List<JobRequest> rest, List<JobHandle> accepted) {
+        SubmitWindow window = new SubmitWindow(log);
+        for (JobRequest request : rest) {
+            if (!isSmall(request) || !window.offer(request, recordOf(request))) {
+                break;
+            }
+        }
+        NavigableMap<Integer, JobHandle> stored = new TreeMap<>();
+        try {
+            for (SubmitWindow.Part part : window.parts()) {
+                Iterator<PendingWrite.Effect> effects =
+                        log.writer().writeAndAwait(part.write()).iterator();
+                part.places().forEach(place -> stored.put(place, handleOf(rest.get(place), effects.next())));
+            }
+        } catch (ClientException e) {
+            if (stored.isEmpty() || stored.lastKey() < stored.size()) {
+                throw e;
+            }
+            throw new OutcomeUnknownException(
+                    "a delayed job was not accepted, but some later jobs of the list are stored: " + e.getMessage(), e);
+        } finally {
+            for (int place = 0; stored.containsKey(place); place++) {
+                accepted.add(Objects.requireNonNull(stored.get(place)));
+            }
+        }
     }
 
     private JobHandle handleOf(JobRequest request, PendingWrite.Effect effect) {

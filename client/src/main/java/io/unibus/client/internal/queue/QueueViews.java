@@ -2,6 +2,8 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.flow.ChildSummary;
+import io.unibus.client.internal.queue.flow.SignalLabel;
 import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -18,7 +20,6 @@ import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.client.internal.queue.search.QueueRetention;
-import io.unibus.client.internal.queue.worker.ChildSummary;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
@@ -153,9 +154,7 @@ final class QueueViews {
     JobDetails detailsOf(LedgerJob job) {
         JobPhase phase = phaseOf(job);
         String label = phase == JobPhase.DELAYED ? job.flow().label() : "";
-        Optional<String> signal = Optional.of(label)
-                .filter(text -> text.startsWith(QueueRecord.Wait.SIGNAL_PREFIX))
-                .map(text -> text.substring(QueueRecord.Wait.SIGNAL_PREFIX.length()));
+        Optional<String> signal = SignalLabel.parse(label).map(SignalLabel::name);
         Optional<JobDetails.WaitReason> reason = switch (label) {
             case QueueRecord.Wait.CHILDREN -> Optional.of(JobDetails.WaitReason.CHILDREN);
             case QueueRecord.Wait.SPACE -> Optional.of(JobDetails.WaitReason.SPACE);

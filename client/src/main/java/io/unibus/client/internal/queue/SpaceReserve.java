@@ -1,6 +1,8 @@
 package io.unibus.client.internal.queue;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.queue.flow.SignalCheck;
+import io.unibus.client.internal.queue.flow.SignalLabel;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSignal;
 import io.unibus.client.internal.queue.ledger.LedgerState;
@@ -13,7 +15,6 @@ import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
 import io.unibus.protocol.Endpoint;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -29,9 +30,6 @@ final class SpaceReserve {
 
     /** The size up to which a value may always grow, as a counter does. */
     private static final int SMALL_VALUE = 1_024;
-
-    /** The time within which an idle run parks. Only then does the ledger show what it waits for. */
-    private static final Duration PARKING_TIME = Duration.ofSeconds(7);
 
     private final QueueLog log;
     private final LiveLedger live;
@@ -49,7 +47,7 @@ final class SpaceReserve {
     RecordVerdict write(QueueRecord.Signal signal) {
         return writeUnlessEarly(signal)
                 .or(() -> {
-                    log.host().runtime().await(() -> !isRunning(signal), PARKING_TIME);
+                    log.host().runtime().await(() -> !isRunning(signal), SignalCheck.PARKING_TIME);
                     return writeUnlessEarly(signal);
                 })
                 .orElseThrow(() -> QueueRefusals.noSpaceForEarlySignal(log));
@@ -87,7 +85,7 @@ final class SpaceReserve {
     private boolean mayAwait(LedgerJob job, QueueRecord.Signal signal) {
         boolean isFirstSmall = signal.content().bytes().length <= SMALL_VALUE
                 && ownSignals(job).findAny().isEmpty();
-        return job.flow().label().equals(QueueRecord.Wait.SIGNAL_PREFIX + signal.name())
+        return SignalLabel.parse(job.flow().label()).map(SignalLabel::name).equals(Optional.of(signal.name()))
                 || (isFirstSmall && (job.isInWait() || job.status() == LedgerJob.Status.RUNNING))
                 || StoredQuestion.undecidedAmong(job.stepNames(0)).stream()
                         .flatMap(step -> StoredQuestion.idIn(step).stream())

@@ -28,7 +28,7 @@ public final class StepNames {
         return QUESTION_PREFIX + name;
     }
 
-    static String ofSignal(String name) {
+    public static String ofSignal(String name) {
         return SIGNAL_PREFIX + name;
     }
 

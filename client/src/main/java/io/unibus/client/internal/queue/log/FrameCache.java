@@ -106,11 +106,16 @@ public final class FrameCache implements LedgerObserver {
         return read(wanted, Stream::empty);
     }
 
-    /** Reads a record of a job that is replayed, and so fetches its later steps, results and signals too. */
+    /**
+     * Reads a record of a job that is replayed, and so fetches its later steps, results and signals too. A large family's results are
+     * left to their readers, which ask for many at once.
+     */
     public CompletableFuture<Optional<SignedRecord>> readReplayed(LedgerJob job, RecordRef wanted) {
         return read(
                 wanted,
-                () -> job.records()
+                () -> (job.flow().children().size() > LOOKAHEAD
+                                ? job.steps().stream().map(LedgerJob.Step::value)
+                                : job.records())
                         .map(RecordRef::position)
                         .filter(position -> position > wanted.position())
                         .sorted());

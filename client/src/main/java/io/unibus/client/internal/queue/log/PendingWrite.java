@@ -7,7 +7,6 @@ import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.protocol.MalformedException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,8 +20,6 @@ public final class PendingWrite {
      * @param job the job of a submission, unless it has left the ledger
      */
     public record Effect(RecordVerdict verdict, Optional<LedgerJob> job) {}
-
-    private static final long LONG_DELAY_MILLIS = Duration.ofHours(1).toMillis();
 
     final List<byte[]> records = new ArrayList<>(1);
     private final CompletableFuture<List<Effect>> effects = new CompletableFuture<>();
@@ -74,22 +71,12 @@ public final class PendingWrite {
         return true;
     }
 
-    /** Adds a job like {@link #offer}, unless only one of it and the earlier ones is delayed for long. */
-    public boolean offerJob(QueueRecord.Submit job, int mostBytes, long nowMillis) {
-        return admitsDue(job.due(), nowMillis) && offer(job, mostBytes);
-    }
-
-    /** Adds a child as {@link #offerJob} adds a job. */
-    public boolean offerChild(QueueRecord.Spawn spawn, int mostBytes, long nowMillis) {
-        return admitsDue(spawn.child().due(), nowMillis) && offer(spawn, mostBytes);
-    }
-
-    private boolean admitsDue(long due, long nowMillis) {
-        boolean delays = due > nowMillis + LONG_DELAY_MILLIS;
+    /** Adds a job or a child like {@link #offer}, unless only one of it and the earlier ones {@linkplain DelayOrder#stays stays}. */
+    public boolean offerJob(QueueRecord job, int mostBytes, boolean stays) {
         if (records.isEmpty()) {
-            isDelayed = delays;
+            isDelayed = stays;
         }
-        return delays == isDelayed;
+        return stays == isDelayed && offer(job, mostBytes);
     }
 
     /** Adds the note of its last record, unless no frame can hold both. */

@@ -80,7 +80,7 @@ public final class OpenQuestions {
     private List<Open> openAmong(Function<LedgerState, Stream<LedgerJob>> jobs) {
         DeletionMarks marks = new DeletionMarks(log);
         List<Candidate> candidates = log.atEnd(state -> jobs.apply(state)
-                .filter(job -> job.isOpen() && !job.isCancelling() && !marks.cover(job))
+                .filter(job -> job.isOpen() && !job.isStopping() && !marks.cover(job))
                 .flatMap(job -> candidatesOf(state, job))
                 .toList());
         Map<String, Signed> questions = fetch(candidates);

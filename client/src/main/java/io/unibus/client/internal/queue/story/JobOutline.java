@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.story;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.inspect.StoryEvent;
+import io.unibus.client.internal.queue.flow.ChildSummary;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSignal;
@@ -32,7 +33,7 @@ public record JobOutline(
         long link) {
     /** Copies a job. Call it with the ledger's monitor. */
     public static JobOutline of(LedgerState state, LedgerJob job, JobDetails details) {
-        List<LedgerChild> children = List.copyOf(job.flow().children());
+        List<LedgerChild> children = ChildSummary.listedOf(job);
         Map<BinaryId, Instant> times = new HashMap<>();
         children.stream()
                 .flatMap(child -> state.jobOf(child).stream())

@@ -91,8 +91,13 @@ final class AttemptWaits implements RunThreads {
 
     /** Fails the job unless the queue has flows. */
     void requireFlows(String what) {
+        requireUpgrade(() -> log.host().requireFlows(what));
+    }
+
+    /** Runs a check, and fails the job if that needs an upgrade of the queue. */
+    void requireUpgrade(Runnable check) {
         try {
-            log.host().requireFlows(what);
+            check.run();
         } catch (ProblemException e) {
             throw e.hasCode("queue-not-upgraded")
                     ? JobFailureException.permanent(e.code(), e.detail() + " Then retry the job.")

@@ -2,8 +2,6 @@ package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
-import io.unibus.client.internal.queue.ledger.LedgerChild;
-import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.run.RunHost;
@@ -101,17 +99,10 @@ final class ChildJoins {
                     .map(JoinedChild::name)
                     .collect(Collectors.toSet());
             steps.leaveUnlessLate(
-                    step, timeout, "its children", job -> countOpen(job, awaited), QueueRecord.Wait.CHILDREN);
+                    step, timeout, "its children", new OpenChildren(awaited), QueueRecord.Wait.CHILDREN);
             late = Optional.of(steps.store(step, open.toByteArray()));
         }
         return late.map(BitSet::valueOf).orElse(open);
-    }
-
-    static int countOpen(LedgerJob parent, Set<String> names) {
-        return (int) names.stream()
-                .filter(name ->
-                        parent.flow().child(name).filter(LedgerChild::isOpen).isPresent())
-                .count();
     }
 
     private static JobFailureException unknown(String name) {

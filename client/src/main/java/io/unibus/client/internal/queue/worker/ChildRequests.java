@@ -4,6 +4,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.RecordNote;
@@ -79,6 +80,9 @@ final class ChildRequests {
 
     private final Set<String> names = ConcurrentHashMap.newKeySet();
 
+    /** The children of each run by their digests. They are read once, and not for each part of a long list. */
+    private volatile Map<Long, Map<BinaryId, String>> byRun = Map.of();
+
     ChildRequests(QueueLog log, AttemptWaits waits, NoteCache notes, OnceWarnings warnings) {
         this.log = log;
         this.waits = waits;
@@ -107,17 +111,24 @@ final class ChildRequests {
                         "was spawned for the service " + child.service() + ", and now asks for " + service);
             }
         }
-        Map<String, SpawnNote> differing = notesOf(known);
+        Map<String, SpawnNote> stored = notesOf(known);
+        Map<String, SpawnNote> differing = new LinkedHashMap<>(stored);
         differing.entrySet().removeIf(child -> child.getValue().digests().equals(asked.get(child.getKey())));
         if (!differing.isEmpty()) {
-            requireNoSwap(differing, asked);
+            requireNoSwap(stored, differing, asked);
         }
         Map<String, Digests> fresh = new HashMap<>(asked);
         known.forEach(child -> fresh.remove(child.name()));
         fresh.forEach((name, digest) -> digest.putInto(added, name));
-        differing.forEach(
-                (name, old) -> replaced.put(old.digests().against(Objects.requireNonNull(asked.get(name))), name));
-        replaced.forEach((digest, sibling) -> refuseIfPresent(added.get(digest), sibling));
+        differing.forEach((name, old) -> {
+            BinaryId first = old.digests().against(Objects.requireNonNull(asked.get(name)));
+            replaced.put(first, name);
+            refuseIfPresent(added.get(first), name);
+        });
+        fresh.forEach((name, digest) -> {
+            refuseIfPresent(name, replaced.get(digest.content()));
+            refuseIfPresent(name, replaced.get(digest.whole()));
+        });
         differing.keySet().stream()
                 .findFirst()
                 .ifPresent(name -> warnings.warn(
@@ -130,15 +141,18 @@ final class ChildRequests {
      * Compares a child with those of its own spawn, and with those that the same run has spawned. A child of another run may have
      * got the same request only because that has changed over time, as a date does.
      */
-    private void requireNoSwap(Map<String, SpawnNote> differing, Map<String, Digests> asked) {
+    private void requireNoSwap(
+            Map<String, SpawnNote> stored, Map<String, SpawnNote> differing, Map<String, Digests> asked) {
         Map<BinaryId, String> ofThisSpawn = new HashMap<>();
-        Map<Long, Map<BinaryId, String>> byRun = new HashMap<>();
-        notesOf(waits.query(job -> List.copyOf(job.flow().children()))).forEach((name, note) -> {
-            note.digests().putInto(byRun.computeIfAbsent(note.run(), first -> new HashMap<>()), name);
-            if (asked.containsKey(name)) {
-                note.digests().putInto(ofThisSpawn, name);
-            }
-        });
+        stored.forEach((name, note) -> note.digests().putInto(ofThisSpawn, name));
+        long token = waits.query(LedgerJob::token);
+        if (byRun.isEmpty() || differing.values().stream().anyMatch(note -> note.run() == token)) {
+            Map<Long, Map<BinaryId, String>> all = new HashMap<>();
+            notesOf(waits.query(job -> List.copyOf(job.flow().children())))
+                    .forEach((name, note) ->
+                            note.digests().putInto(all.computeIfAbsent(note.run(), first -> new HashMap<>()), name));
+            byRun = all;
+        }
         differing.forEach((name, old) -> {
             BinaryId digest = Objects.requireNonNull(asked.get(name)).against(old.digests());
             refuseIfPresent(name, ofThisSpawn.get(digest));

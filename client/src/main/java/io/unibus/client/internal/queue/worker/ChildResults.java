@@ -71,8 +71,11 @@ final class ChildResults {
         long bytes = 0;
         synchronized (log.live()) {
             for (JoinedChild child : children) {
+                if (bytes >= MEMORY_BYTES) {
+                    return;
+                }
                 RecordRef result = child.result().orElse(null);
-                if (result != null && bytes < MEMORY_BYTES) {
+                if (result != null) {
                     bytes += positions.add(result.position())
                             ? log.live().state().space().chargeOf(result.position())
                             : 0;

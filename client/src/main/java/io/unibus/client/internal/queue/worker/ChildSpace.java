@@ -11,6 +11,7 @@ import io.unibus.client.internal.queue.record.QueueShares;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 /**
  * Shares the last space of a queue among parents. If all fanned out alike, each could lack its last child. So the
@@ -21,12 +22,19 @@ final class ChildSpace {
     static final int TINY_BYTES = 256;
 
     /** The charge that is kept free for the result of each child. It is also more than a frame adds to its records. */
-    private static final int RESULT_CHARGE = 1_024;
+    static final int RESULT_CHARGE = 1_024;
+
+    /** The weight of a child's entry without its name. It stays until the parent ends. */
+    static final int ENTRY_WEIGHT = 192;
+
+    /** The weight of an open child with its entry, without their texts. */
+    static final int CHILD_WEIGHT = ENTRY_WEIGHT + 128;
 
     /** The number of results that may be on their way together. */
     private static final int RESULTS_AT_ONCE = 16;
 
     private static final int LAST_RANK = 3_000;
+    private static final int SMALL_FAMILY = 1_000;
 
     /** The space that children need. */
     record Claim(long weight, long charge) {
@@ -36,7 +44,7 @@ final class ChildSpace {
             int texts = (child.name() + child.name() + child.child().terms().group())
                     .getBytes(StandardCharsets.UTF_8)
                     .length;
-            return new Claim(weight + 320 + texts, charge + QueueRecordCodec.encode(child).length + RESULT_CHARGE);
+            return new Claim(weight + CHILD_WEIGHT + texts + child.child().terms().team().weight(), charge + QueueRecordCodec.encode(child).length + RESULT_CHARGE);
         }
     }
 
@@ -55,13 +63,17 @@ final class ChildSpace {
         return bytes <= TINY_BYTES || fits(QueueShares.ANY_FAMILY, new Claim(0, RESULTS_AT_ONCE * bytes));
     }
 
-    /** Returns whether a job may add children now. */
-    boolean admits(LedgerJob parent, Claim claim, boolean isOneChild) {
+    /**
+     * Returns whether a job may add children now.
+     *
+     * @param leads tells what {@link #leads} does, which looks at all older jobs
+     */
+    boolean admits(LedgerJob parent, Claim claim, boolean isOneChild, BooleanSupplier leads) {
         synchronized (live) {
             int share = isOneChild && parent.flow().openChildren() == 0
                     ? QueueShares.ONLY_CHILD
                     : QueueShares.OLDEST_FAMILY;
-            return fits(QueueShares.ANY_FAMILY, claim) || (fits(share, claim) && leads(parent));
+            return fits(QueueShares.ANY_FAMILY, claim) || (fits(share, claim) && leads.getAsBoolean());
         }
     }
 
@@ -141,7 +153,8 @@ final class ChildSpace {
 
     /**
      * Returns the time after which a parent tries again. It grows with its runs and with the families that wait ahead of it, to save
-     * frames. The first of them tries within four seconds, so that it soon finds the space that a resize has made.
+     * frames. The first of them tries within four seconds, so that it soon finds the space that a resize has made. Only a
+     * large family takes longer, since each try replays its whole list.
      */
     long pauseMillis(LedgerJob parent) {
         synchronized (live) {
@@ -151,7 +164,8 @@ final class ChildSpace {
                     .takeWhile(job -> !job.equals(top))
                     .filter(ChildSpace::waitsForJobs)
                     .count();
-            return 1_000 + Math.min(3_000, 50 * parent.token()) + 20 * ahead;
+            return 1_000 + Math.min(3_000, 50 * parent.token()) + 20 * ahead
+                    + Math.max(0, parent.flow().children().size() - SMALL_FAMILY);
         }
     }
 }

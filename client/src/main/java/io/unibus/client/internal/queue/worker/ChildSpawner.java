@@ -1,11 +1,10 @@
 package io.unibus.client.internal.queue.worker;
 
-import io.unibus.client.CallException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
-import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.log.DelayOrder;
 import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueFiles;
@@ -23,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,15 +32,22 @@ import java.util.Set;
 
 /** Writes the children of one spawn that the ledger does not have yet. Used once, by the handler's thread. */
 final class ChildSpawner {
+    /** The least that the record of a child and its note add to its content. */
+    private static final int LEAST_OVERHEAD = 80;
+
     private final QueueLog log;
     private final QueueAttempt attempt;
     private final AttemptWaits waits;
     private final ChildSpace space;
     private final JobDecisions decisions;
+    private final ChildPlans plans;
     private final Map<String, ChildRequests.Digests> digests = new HashMap<>();
 
     /** The children that are not known to be stored, in their order. */
     private final Map<String, JobRequest> missing = new LinkedHashMap<>();
+
+    /** Those that will pin their frames for long. */
+    private final Set<String> staying = new HashSet<>();
 
     /** The uploaded contents of those. */
     private final Map<String, QueueContent> files = new HashMap<>();
@@ -48,29 +55,30 @@ final class ChildSpawner {
     /** Those that become files only for lack of space in the queue, and can wait if the node takes no file. */
     private final Set<String> displaced = new HashSet<>();
 
-    ChildSpawner(QueueLog log, QueueAttempt attempt, AttemptWaits waits, ChildSpace space, JobDecisions decisions) {
+    ChildSpawner(QueueLog log, QueueAttempt attempt, AttemptWaits waits, ChildSpace space, JobDecisions decisions, ChildPlans plans) {
         this.log = log;
         this.attempt = attempt;
         this.waits = waits;
         this.space = space;
         this.decisions = decisions;
+        this.plans = plans;
     }
 
     List<ChildJob> spawn(Map<String, JobRequest> children, ChildRequests requests) {
         waits.requireFlows("child jobs");
         digests.putAll(requests.check(children));
         JoinFailures decided = decisions.finalFailures();
-        missing.putAll(children);
-        missing.keySet().removeIf(name -> decided.ofChild(name).isPresent());
+        enqueue(plans.missingOf(children));
         try {
             while (waits.query(this::lacksAny)) {
+                plans.requireEntry(missing.keySet().iterator().next());
                 decisions.beforeChild();
                 if (!write(draft())) {
                     makeSpace();
                 }
             }
         } catch (MalformedException e) {
-            throw invalid(String.valueOf(e.getMessage()));
+            throw ChildPlans.invalid(String.valueOf(e.getMessage()));
         }
         return waits.query(job -> children.keySet().stream()
                 .map(name -> new ChildJob(
@@ -82,43 +90,26 @@ final class ChildSpawner {
                 .toList());
     }
 
-    /** Drops the children that the job has, and refuses those that it can never get. */
-    private boolean lacksAny(LedgerJob job) {
-        missing.keySet().removeIf(name -> job.flow().child(name).isPresent());
-        files.keySet().retainAll(missing.keySet());
-        if (missing.isEmpty()) {
-            return false;
-        }
-        List<LedgerJob> line = log.live().state().lineOf(job);
-        if (job.flow().children().size() + missing.size() > QueueLimits.MAX_CHILDREN
-                || line.size() >= QueueLimits.MAX_DEPTH) {
-            throw JobFailureException.permanent(
-                    "too-many-children",
-                    "a job has at most 1000 children, and a family 16 levels: split the work into fewer jobs on each level");
-        }
-        OwnRights own = log.host().epochs().ownRights();
-        missing.forEach((name, request) -> {
-            if (!own.granted().mayCall(request.service())) {
-                throw JobFailureException.permanent(
-                        CallException.NOT_ALLOWED,
-                        "the worker lacks the right call:" + request.service() + " for the child '" + name
-                                + "': grant it with `unibus room allow`, and retry the job");
-            }
-            if (request.group().isPresent()
-                    && line.stream()
-                            .map(LedgerJob::terms)
-                            .anyMatch(terms -> terms.service().equals(request.service())
-                                    && terms.group().equals(request.group().get()))) {
-                throw invalid(
-                        "the child '" + name
-                                + "' has the service and the group of an ancestor, so it could never start: give it another group");
-            }
+    /** Moves the children that stay for long to the end, unless they begin the list, so that each kind fills its own frames. */
+    private void enqueue(Map<String, JobRequest> children) {
+        DelayOrder order = new DelayOrder(Instant.ofEpochMilli(waits.now()));
+        Map<String, JobRequest> last = new LinkedHashMap<>();
+        children.forEach((name, request) -> {
+            boolean hasOthers = staying.size() < missing.size() + last.size();
+            boolean stays = order.stays(request) && staying.add(name);
+            (stays && hasOthers ? last : missing).put(name, request);
         });
-        return true;
+        missing.putAll(last);
     }
 
-    private static JobFailureException invalid(String why) {
-        return JobFailureException.permanent("invalid-child", why);
+    /** Drops the first children as far as the job has them. */
+    private boolean lacksAny(LedgerJob job) {
+        for (Iterator<String> names = missing.keySet().iterator();
+                names.hasNext() && job.flow().child(names.next()).isPresent(); ) {
+            names.remove();
+        }
+        files.keySet().retainAll(missing.keySet());
+        return !missing.isEmpty();
     }
 
     /** Returns the records of the next children, about a frame of them. A large content is uploaded only once its turn has come. */
@@ -129,10 +120,11 @@ final class ChildSpawner {
         for (Map.Entry<String, JobRequest> child : missing.entrySet()) {
             JobRequest request = child.getValue();
             boolean isFile = QueueFiles.needsFile(request) || displaced.contains(child.getKey());
-            left -= request.content().size();
+            left -= request.content().size() + LEAST_OVERHEAD;
             if (!records.isEmpty() && (left < 0 || isFile)) {
                 break;
             }
+            plans.requireRight(child.getKey(), request); // it may be taken away during a long list
             if (isFile && !files.containsKey(child.getKey()) && !upload(child.getKey(), request)) {
                 break;
             }
@@ -153,7 +145,7 @@ final class ChildSpawner {
 
     /** Uploads a content, unless the queue has no space even for a record that names it. */
     private boolean upload(String name, JobRequest request) {
-        boolean fits = waits.query(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), true));
+        boolean fits = waits.query(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), true, () -> space.leads(job)));
         try {
             if (fits) {
                 files.put(name, log.files().store(request.inlineLimit(0), BoundedWaits.FOR_EVER));
@@ -189,10 +181,11 @@ final class ChildSpawner {
         PendingWrite write = new PendingWrite();
         ChildSpace.Claim claim = ChildSpace.Claim.NONE;
         int bytes = log.writer().sharedBytes();
-        long now = log.host().runtime().millis();
+        Map<LedgerJob, Boolean> leads = new HashMap<>();
         for (QueueRecord.Spawn record : records) {
             ChildSpace.Claim more = claim.with(record);
-            if (!space.admits(job, more, write.size() == 0) || !write.offerChild(record, bytes, now)) {
+            if (!space.admits(job, more, write.size() == 0, () -> leads.computeIfAbsent(job, space::leads))
+                    || !write.offerJob(record, bytes, staying.contains(record.name()))) {
                 break;
             }
             write.noting(Optional.ofNullable(digests.get(record.name()))

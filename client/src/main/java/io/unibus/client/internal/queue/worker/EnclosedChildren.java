@@ -21,7 +21,10 @@ final class EnclosedChildren {
     private final Map<String, String> outerSteps = new ConcurrentHashMap<>();
 
     /** The undelayed children of this run's spawns. */
-    private final Map<String, List<String>> spawned = new ConcurrentHashMap<>();
+    private final Map<String, Set<String>> spawned = new ConcurrentHashMap<>();
+
+    /** The digests that did not fit into the note of their step, and that no other note has yet. */
+    private final Set<BinaryId> surplus = ConcurrentHashMap.newKeySet();
 
     void load(StepNote note) {
         stored.addAll(note.enclosed());
@@ -34,9 +37,9 @@ final class EnclosedChildren {
         }
     }
 
+    /** Adds a spawn, or a further part of it. */
     void add(String spawn, Map<String, JobRequest> children) {
-        spawned.put(
-                spawn,
+        spawned.computeIfAbsent(spawn, first -> ConcurrentHashMap.newKeySet()).addAll(
                 children.entrySet().stream()
                         .filter(child -> child.getValue().delay().isEmpty()
                                 && child.getValue().at().isEmpty())
@@ -44,13 +47,24 @@ final class EnclosedChildren {
                         .toList());
     }
 
-    /** Returns the digests for the note of a step. */
-    List<BinaryId> inside(String step) {
-        return spawned.entrySet().stream()
+    /** Returns the digests for the note of a step. Those beyond its places need other notes. */
+    List<BinaryId> inside(String step, int places) {
+        List<BinaryId> all = spawned.entrySet().stream()
                 .filter(spawn -> step.equals(outerSteps.get(spawn.getKey())))
                 .flatMap(spawn -> spawn.getValue().stream())
                 .map(JoinFailures::digestOf)
                 .toList();
+        int own = Math.min(places, all.size());
+        surplus.addAll(all.subList(own, all.size()));
+        return all.subList(0, own);
+    }
+
+    List<BinaryId> surplus(int places) {
+        return surplus.stream().limit(places).toList();
+    }
+
+    void markStored(List<BinaryId> digests) {
+        digests.forEach(surplus::remove);
     }
 
     /** Returns a stored name, and those of the steps around it. */

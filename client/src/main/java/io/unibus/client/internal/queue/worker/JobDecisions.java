@@ -39,6 +39,9 @@ final class JobDecisions {
 
     private static final int DIGEST_BYTES = 16;
 
+    /** Leaves a note space for failures and events. */
+    private static final int DIGESTS_OF_NOTE = 16_384;
+
     final JoinedNames joined = new JoinedNames();
     final EnclosedChildren enclosed = new EnclosedChildren();
 
@@ -48,7 +51,10 @@ final class JobDecisions {
     private final IncomingJob steps;
     private final NoteCache notes;
     private final JoinFailures stored = new JoinFailures();
+
+    /** The failures that the handler has got. Those that are stored are dropped before each look. */
     private final JoinFailures shown = new JoinFailures();
+
     private final RunNotes events = new RunNotes();
 
     /** Makes steps reach the log in the order in which they claim events, so that none is stored without the earlier ones. */
@@ -84,7 +90,6 @@ final class JobDecisions {
     private void load() {
         if (!isLoaded) {
             stored.addAll(read(waits.query(job -> job)));
-            shown.addAll(stored);
             isLoaded = true;
         }
     }
@@ -180,16 +185,11 @@ final class JobDecisions {
                 - StepSpace.OVERHEAD
                 - step.value().bytes().length
                 - failures.map(RecordNote::size).orElse(0);
-        List<BinaryId> names = joined.mayLackAny()
-                ? waits.query(joined::lackingIn).stream()
-                        .limit(Math.max(0, free) / DIGEST_BYTES)
-                        .toList()
-                : List.of();
-        List<BinaryId> inner = enclosed.inside(step.name()).stream()
-                .limit(Math.max(0, free) / DIGEST_BYTES - names.size())
-                .toList();
-        int space = Math.min(RunNotes.MAX_NOTE_BYTES, free - (names.size() + inner.size()) * DIGEST_BYTES);
         boolean isSave = step.name().startsWith(EVENT_STEP);
+        int places = Math.min(DIGESTS_OF_NOTE, Math.max(0, free) / DIGEST_BYTES);
+        List<BinaryId> inner = isSave ? enclosed.surplus(places) : enclosed.inside(step.name(), places);
+        List<BinaryId> names = joinedNamesFor(places - inner.size(), isSave);
+        int space = Math.min(RunNotes.MAX_NOTE_BYTES, free - (names.size() + inner.size()) * DIGEST_BYTES);
         if (!isSave && events.unclaimedBytes() > Math.max(0, space)) {
             saveEvents();
         }
@@ -207,6 +207,7 @@ final class JobDecisions {
             isStored = waits.await(queued);
             if (isStored) {
                 joined.markStored(names);
+                enclosed.markStored(inner);
             }
             return isStored;
         } finally {
@@ -214,17 +215,36 @@ final class JobDecisions {
         }
     }
 
-    /** Returns the failures that go with an action. If its value leaves them no space, an empty step takes them first. */
-    private Optional<RecordNote> failuresFor(QueueRecord.Step step) {
-        Optional<RecordNote> due = isLoaded ? shown.noteBeyond(stored) : Optional.empty();
-        int size = step.value().bytes().length;
-        if (size > 0
-                && due.filter(note -> size + note.size() + StepSpace.OVERHEAD > QueueBatch.MAX_RECORD_BYTES)
-                        .isPresent()) {
-            storeEmptyStep(OWN_STEP, RecordNote.TYPE);
-            return Optional.empty();
+    /** Returns the digests of joined names for a note. Empty steps first take all digests for which the note of another step has no place. */
+    private List<BinaryId> joinedNamesFor(int places, boolean isSave) {
+        while (true) {
+            List<BinaryId> names = joined.mayLackAny() ? waits.query(joined::lackingIn) : List.of();
+            if (isSave || (names.size() <= places && enclosed.surplus(1).isEmpty())) {
+                return names.subList(0, Math.min(places, names.size()));
+            }
+            storeEmptyStep(EVENT_STEP, QuestionDecision.TYPE);
         }
-        return due;
+    }
+
+    /** Returns the failures that go with an action. Empty steps first take those for which its note has no space. */
+    private Optional<RecordNote> failuresFor(QueueRecord.Step step) {
+        int size = step.value().bytes().length;
+        boolean isEmptyStep = size == 0 && step.name().startsWith(OWN_STEP);
+        while (true) {
+            Optional<JoinFailures.Part> due = unsavedFailures().firstPart();
+            if (isEmptyStep
+                    || due.isEmpty()
+                    || (due.get().isLast()
+                            && size + due.get().note().size() + StepSpace.OVERHEAD <= QueueBatch.MAX_RECORD_BYTES)) {
+                return due.map(JoinFailures.Part::note);
+            }
+            storeEmptyStep(OWN_STEP, RecordNote.TYPE);
+        }
+    }
+
+    private JoinFailures unsavedFailures() {
+        shown.dropStored(stored);
+        return shown;
     }
 
     /** Stores the events so far in empty steps. */
@@ -289,7 +309,10 @@ final class JobDecisions {
 
     /** Stores an empty step if there is something to make final. A child cannot show that, since a retry may drop its entry. */
     void beforeChild() {
-        if (hasOpenTimeOut || shown.noteBeyond(stored).isPresent()) {
+        if (hasOpenTimeOut) {
+            storeEmptyStep(OWN_STEP, RecordNote.TYPE);
+        }
+        while (!unsavedFailures().isEmpty()) {
             storeEmptyStep(OWN_STEP, RecordNote.TYPE);
         }
     }
@@ -317,7 +340,8 @@ final class JobDecisions {
                 parent.flow().child(name).filter(entry -> entry.retries() > 0).isEmpty())) {
             return false;
         }
-        return read(parent)
+        List<LedgerJob.Step> parentSteps = waits.query(job -> parent.steps());
+        return notes.failuresUpTo(parentSteps, () -> read(parent))
                 .ofChild(name)
                 .filter(failure -> !failure.code().isEmpty() || !hasFailedBy(child, parent))
                 .isPresent();

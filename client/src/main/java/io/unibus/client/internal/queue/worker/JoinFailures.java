@@ -4,14 +4,20 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.record.RecordNote;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The failures that joins have shown to a handler. Thread-safe. */
 final class JoinFailures {
+    private static final int FAILURES_OF_NOTE = 2_500;
+    private static final int BITS_OF_NOTE = 1 << 19;
+
+    record Part(RecordNote note, boolean isLast) {}
+
     /** @param code is empty if the child was still open at a time-out */
     record Failure(BinaryId child, int attempt, String code) {}
 
@@ -32,18 +38,46 @@ final class JoinFailures {
         return read;
     }
 
-    /** Returns what another table lacks of this one; empty if that is nothing. */
-    Optional<RecordNote> noteBeyond(JoinFailures stored) {
-        Map<BinaryId, Failure> failures = new HashMap<>(children);
-        Map<BinaryId, BitSet> joins = new HashMap<>(timeOuts);
-        stored.children.forEach(failures::remove);
-        joins.keySet().removeAll(stored.timeOuts.keySet());
-        BinaryOutput out = new BinaryOutput().number(failures.size());
-        failures.forEach((name, failure) ->
-                out.id(name).id(failure.child()).number(failure.attempt()).text(failure.code()));
-        out.number(joins.size());
-        joins.forEach((join, late) -> out.id(join).bytes(late.toByteArray()));
-        return failures.isEmpty() && joins.isEmpty() ? Optional.empty() : Optional.of(new RecordNote(out));
+    /** Drops what another table has. That keeps the first code of a child. */
+    void dropStored(JoinFailures stored) {
+        if (!children.isEmpty()) {
+            children.entrySet().removeIf(child -> {
+                Failure old = stored.children.get(child.getKey());
+                return old != null && (!old.code().isEmpty() || old.equals(child.getValue()));
+            });
+        }
+        timeOuts.keySet().removeIf(stored.timeOuts::containsKey);
+    }
+
+    boolean isEmpty() {
+        return children.isEmpty() && timeOuts.isEmpty();
+    }
+
+    /** Returns as much as a note holds, the time-outs last; empty if there is nothing. */
+    Optional<Part> firstPart() {
+        if (isEmpty()) {
+            return Optional.empty();
+        }
+        List<Map.Entry<BinaryId, Failure>> failures =
+                children.entrySet().stream().limit(FAILURES_OF_NOTE).toList();
+        boolean hasAllFailures = failures.size() >= children.size();
+        List<Map.Entry<BinaryId, BitSet>> joins = new ArrayList<>();
+        int bits = 0;
+        for (Map.Entry<BinaryId, BitSet> join : timeOuts.entrySet()) {
+            if (hasAllFailures && bits < BITS_OF_NOTE) {
+                bits += join.getValue().length();
+                joins.add(join);
+            }
+        }
+        BinaryOutput out = new BinaryOutput();
+        out.list(
+                        failures,
+                        child -> out.id(child.getKey())
+                                .id(child.getValue().child())
+                                .number(child.getValue().attempt())
+                                .text(child.getValue().code()))
+                .list(joins, join -> out.id(join.getKey()).bytes(join.getValue().toByteArray()));
+        return Optional.of(new Part(new RecordNote(out), hasAllFailures && joins.size() >= timeOuts.size()));
     }
 
     void addAll(JoinFailures later) {

@@ -2,12 +2,14 @@ package io.unibus.client.internal.queue.worker;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.protocol.chain.MemberRights;
+import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -15,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the notes of pinned records, and remembers them, so that replays do not fetch large frames for them again. Thread-safe. */
 final class NoteCache {
@@ -36,6 +40,25 @@ final class NoteCache {
 
     @GuardedBy("this")
     private long bytes;
+
+    private record Failures(RecordRef lastStep, JoinFailures table) {}
+
+    /** Each child of a retried parent asks for the same table, which can have an entry for each of them. */
+    private volatile SoftReference<@Nullable Failures> lastFailures = new SoftReference<>(null);
+
+    /** Returns the final failures of the job with these steps, and reads them unless they were the last ones asked for. */
+    JoinFailures failuresUpTo(List<LedgerJob.Step> steps, Supplier<JoinFailures> reader) {
+        if (steps.isEmpty()) {
+            return new JoinFailures();
+        }
+        RecordRef lastStep = steps.get(steps.size() - 1).value();
+        Failures last = lastFailures.get();
+        if (last == null || !last.lastStep().equals(lastStep)) {
+            last = new Failures(lastStep, reader.get());
+            lastFailures = new SoftReference<>(last);
+        }
+        return last.table();
+    }
 
     /** Returns the records in their order; empty for one that the node does not show. */
     List<Optional<Noted>> readAll(AttemptWaits waits, List<RecordRef> records) {

@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.worker;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
+import io.unibus.client.internal.queue.flow.SignalLabel;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSignal;
 import io.unibus.client.internal.queue.log.FrameCache;
@@ -16,7 +17,6 @@ import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobSignal;
 import io.unibus.client.job.SignalWait;
 import io.unibus.protocol.Endpoint;
-import io.unibus.protocol.MemberRole;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,19 +127,23 @@ final class SignalWaits {
                 wait.timeout(),
                 "the signal '" + wait.name() + "'",
                 PendingWait.signalAfter(seen.signals(), wait.name()::equals),
-                QueueRecord.Wait.SIGNAL_PREFIX + wait.name());
+                labelOf(wait).text());
         return steps.store(
                 step, new BinaryOutput().flag(false).number(incoming.attempt()).toBytes());
     }
 
+    /** Names the senders only under the second rules, since the members of earlier releases cannot read that form. */
+    private SignalLabel labelOf(SignalWait wait) {
+        return log.host().hasSecondRules() ? SignalLabel.of(wait) : new SignalLabel(wait.name(), "");
+    }
+
     private boolean hears(SignalWait wait, Endpoint sender) {
-        Optional<MemberRole> role = log.members()
-                .roleOf(sender, waits.query(job -> log.live().state().link()));
-        if (role.isEmpty()) {
+        long link = waits.query(job -> log.live().state().link());
+        if (log.members().roleOf(sender, link).isEmpty()) {
             return false;
         }
         return wait.allowed().isEmpty()
-                ? role.get() == MemberRole.OWNER || isTopSubmitter(sender)
+                ? log.members().manages(sender, incoming.service(), link) || isTopSubmitter(sender)
                 : wait.allowed().contains(sender);
     }
 

@@ -14,6 +14,7 @@ import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.RecordNote;
 import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobRequest;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -118,7 +119,8 @@ final class UnjoinedChildren {
         BinaryOutput out = new BinaryOutput();
         byte[] list =
                 out.list(awaited, name -> out.id(JoinFailures.digestOf(name))).toBytes();
-        if (decisions.hasSpaceFor(2, list.length + result.bytes().length)
+        if (list.length <= JobRequest.MAX_BYTES
+                && decisions.hasSpaceFor(2, list.length + result.bytes().length)
                 && waits.query(job -> job.step(RESULT_STEP).isEmpty())) {
             steps.store(AWAITED_STEP, new QueueContent(RecordNote.TYPE, list));
             attempt.run.replyStored(result);
@@ -127,12 +129,13 @@ final class UnjoinedChildren {
     }
 
     private void await(Set<String> awaited) {
-        if (waits.query(job -> ChildJoins.countOpen(job, awaited)) > 0) {
+        OpenChildren open = new OpenChildren(awaited);
+        if (waits.query(open::applyAsInt) > 0) {
             cancelAllBut(awaited);
             PendingWait wait = new PendingWait(
                     "its children",
                     QueueRecord.Wait.ENDLESS,
-                    job -> ChildJoins.countOpen(job, awaited),
+                    open,
                     QueueRecord.Wait.CHILDREN,
                     "");
             attempt.leave(

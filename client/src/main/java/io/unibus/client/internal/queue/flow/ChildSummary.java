@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue.worker;
+package io.unibus.client.internal.queue.flow;
 
 import io.unibus.client.internal.queue.ledger.JobFlow;
 import io.unibus.client.internal.queue.ledger.LedgerChild;

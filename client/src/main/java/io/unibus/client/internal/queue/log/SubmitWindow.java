@@ -1,0 +1,98 @@
+package io.unibus.client.internal.queue.log;
+
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueShares;
+import io.unibus.client.job.JobRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The next jobs of a list, in one frame of those that {@linkplain DelayOrder#stays stay} and one of the others. A list that stops must
+ * have stored only its first jobs. So a job overtakes another only while the queue has space for both frames. Not thread-safe.
+ */
+public final class SubmitWindow {
+    /** The most that the ledger's weight grows for each byte of a record. */
+    private static final int WEIGHT_OF_BYTE = 12;
+
+    /** One frame, with the places of its jobs in the window. */
+    public record Part(PendingWrite write, List<Integer> places) {
+        Part() {
+            this(new PendingWrite(), new ArrayList<>());
+        }
+    }
+
+    private final QueueLog log;
+    private final DelayOrder order;
+    private final int frameBytes;
+    private final Part passing = new Part();
+    private final Part staying = new Part();
+    private Optional<Boolean> mayMix = Optional.empty();
+    private boolean hasKeys;
+    private int size;
+
+    public SubmitWindow(QueueLog log) {
+        this.log = log;
+        this.order = new DelayOrder(log.host().runtime().instant());
+        this.frameBytes = log.writer().sharedBytes();
+    }
+
+    /** Adds the next job, or returns false if that must begin another window. */
+    public boolean offer(JobRequest request, QueueRecord.Submit record) {
+        boolean stays = order.stays(request);
+        Part own = stays ? staying : passing;
+        if (request.key().isPresent() && !hasKeys) {
+            hasKeys = true;
+            mayMix = Optional.empty();
+        }
+        boolean mixes = !(stays ? passing : staying).places.isEmpty();
+        boolean isTooLarge = mixes && own.places.isEmpty() && PendingWrite.of(record).size() > frameBytes;
+        if (isTooLarge
+                || (mixes && !mayMix())
+                || !own.write.offerJob(record, frameBytes, stays)) {
+            return false;
+        }
+        own.places.add(size++);
+        return true;
+    }
+
+    private boolean mayMix() {
+        if (mayMix.isEmpty()) {
+            long bytes = 2L * frameBytes;
+            synchronized (log.live()) {
+                LedgerState state = log.live().state();
+                mayMix = Optional.of(passing.write.size() <= frameBytes
+                        && staying.write.size() <= frameBytes
+                        && state.space().staysWithin(QueueShares.FOR_JOBS, WEIGHT_OF_BYTE * bytes, 2 * bytes)
+                        && (!hasKeys || hasSpaceForKeys(state)));
+            }
+        }
+        return mayMix.orElseThrow();
+    }
+
+    private boolean hasSpaceForKeys(LedgerState state) {
+        long lacking = state.keyCount() + 2L * QueueBatch.MAX_RECORDS - state.keyLimit();
+        long now = log.host().runtime().millis();
+        return !state.hasSecondRules()
+                || lacking <= 0
+                || lacking
+                        == state.doneJobs().stream()
+                                .takeWhile(job -> !state.isHeldAt(job, now))
+                                .filter(job -> job.key().isPresent())
+                                .limit(lacking)
+                                .count();
+    }
+
+    /** Returns the number of its jobs. */
+    public int size() {
+        return size;
+    }
+
+    /** Returns its frames, in the order in which they must be written. */
+    public List<Part> parts() {
+        return Stream.of(passing, staying).filter(part -> !part.places.isEmpty()).toList();
+    }
+}
