@@ -169,7 +169,7 @@ final class AttemptUndos {
         PendingWait wait = new PendingWait(
                 "its children",
                 QueueRecord.Wait.ENDLESS,
-                job -> ChildJoins.countOpen(job, open),
+                new OpenChildren(open),
                 QueueRecord.Wait.CHILDREN,
                 "");
         attempt.leave(
