@@ -180,7 +180,7 @@ final class RightsIT {
         done("join --profile DIR/former "
                 + done("invite --name former --data-dir DIR/first").strip());
         done("room create left --queue --history-bytes 1M --profile DIR/former");
-        done("user revoke former --data-dir DIR/first");
+        done("user revoke former --force --data-dir DIR/first");
         assertThat(run("room create third --queue --history-bytes 1M --profile DIR/guest")
                         .err())
                 .contains("revoked users");
