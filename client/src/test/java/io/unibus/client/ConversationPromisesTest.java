@@ -19,12 +19,14 @@ import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQuery;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OutputPart;
 import io.unibus.client.job.RoomConversations;
 import io.unibus.client.job.RoomValues;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -107,6 +109,11 @@ final class ConversationPromisesTest {
             return "";
         });
         store.noteText(job.id(), new ConversationTurn.SaidText(number, text));
+    }
+
+    private void letCarolManageNothing() {
+        world.alice.in(scene.room).allow(world.carol.endpoint(), MemberRights.parse("read,send,call"));
+        world.time.pass(MOMENT);
     }
 
     private JobHandle send(String group, String text) {
@@ -242,6 +249,7 @@ final class ConversationPromisesTest {
 
     @Test
     void openTurnDoesNotBringADeletedConversationBack() {
+        letCarolManageNothing();
         JobHandle own = parked("anna");
         assertThat(conversations.delete("anna")).isTrue();
         assertFails("cancelled", own);
@@ -258,6 +266,7 @@ final class ConversationPromisesTest {
 
     @Test
     void deletedConversationIsNotShownThroughItsJobs() {
+        letCarolManageNothing();
         scene.jobs(world.bob).work("helper", job -> job.reply("helped"));
         JobHandle done = send("anna", "delegate");
         done.await(LONG);
@@ -290,6 +299,24 @@ final class ConversationPromisesTest {
                 .containsExactly("2");
     }
 
+    @Test
+    void deletionFindsArchivedJobsAndItsMarksOutlastThem() {
+        scene.jobs(world.bob).work("helper", job -> job.reply("helped"));
+        JobHandle done = send("anna", "delegate");
+        done.await(LONG);
+        scene.trim();
+        JobQueue later = scene.jobs(scene.started(world.invite(scene.room, "dave")));
+        assertThat(later.search(JobQuery.all()).hasNext()).isTrue();
+
+        assertThat(later.conversations().delete("anna")).isTrue();
+
+        assertThat(later.search(JobQuery.all()).hasNext()).isFalse();
+        assertThat(later.find(done.details().children().get(0).id())).isEmpty();
+        assertThat(world.time.passUntil(() -> values.list(MARKS).isEmpty(), Duration.ofHours(1)))
+                .isTrue();
+        assertThat(later.stats().retention().archiveFullness()).isZero();
+    }
+
     private static List<String> archivedBy(JobQueue queue) {
         List<String> ids = new ArrayList<>();
         StoryFeed feed =
@@ -320,6 +347,7 @@ final class ConversationPromisesTest {
 
     @Test
     void openTurnOfADeletedConversationCanOnlyBeCancelled() {
+        letCarolManageNothing();
         JobHandle job = parked("anna");
         assertThat(scene.jobs(world.carol).conversations().delete("anna")).isTrue();
         world.time.pass(MOMENT);

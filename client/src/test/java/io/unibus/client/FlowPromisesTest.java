@@ -256,6 +256,7 @@ final class FlowPromisesTest {
 
     @Test
     void resultThatNeverFitsFailsItsChild() {
+        scene.storage.files.maxBytes = 0;
         upgradeAndWork(job -> {
             if (job.text().isEmpty()) {
                 job.reply("x".repeat(80_000)); // small, since the worker sends it 30 times

@@ -202,7 +202,6 @@ final class JobStoryTest {
         assertThat(story.missing()).isEqualTo(4);
         assertThat(all(StoryEvent.Answer.class, story).get(0).outcome()).isEqualTo(StoryEvent.Reception.UNKNOWN);
         assertThat(seenBy(world.carol, job).stepValue("early")).isEmpty();
-        assertThat(stories().endedSince())
-                .isEqualTo(all(StoryEvent.Signal.class, story).get(0).source().time());
+        assertThat(stories().endedSince()).as("no ended job was in the trimmed part").isEmpty();
     }
 }

@@ -20,6 +20,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URL;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -164,7 +165,7 @@ final class SimulatedNode {
             onPage.accept(page.body().length);
             return page;
         }
-        if (room.isPresent() && List.of("checkpoints", "frames").contains(path.get(2))) {
+        if (room.filter(named -> named.policy().isQueue()).isPresent() && List.of("checkpoints", "frames", "files").contains(path.get(2))) {
             return queue(room.get()).answer(request);
         }
         Answer answer = routes.answer(request);

@@ -29,7 +29,9 @@ import java.util.stream.Stream;
 /** The checkpoints, of one part each, and the kept frames of a queue at the simulated node. It trims the log. */
 final class SimulatedQueue {
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Upload(StoredCheckpoint name, List<Long> pins, byte[] bytes) {}
+    private record Upload(StoredCheckpoint name, List<Long> pins, List<String> files, byte[] bytes) {}
+
+    final SimulatedFiles files;
 
     private final SimulatedTime time;
     private final SimulatedHistory log;
@@ -46,6 +48,7 @@ final class SimulatedQueue {
 
     SimulatedQueue(SimulatedTime time, SimulatedRoom room) {
         this.time = time;
+        this.files = new SimulatedFiles(time);
         this.log = room.history();
         this.logBytes =
                 () -> QueueSizes.of(room.control().view().policy().history().orElseThrow())
@@ -66,6 +69,9 @@ final class SimulatedQueue {
     }
 
     NodeAnswer answer(Request request) {
+        if (request.path().get(2).equals("files")) {
+            return InProcessResponse.of(files.answer(request), Map.of());
+        }
         if (request.path().get(2).equals("frames")) {
             return frames(request.query().substring("positions=".length()));
         }
@@ -109,7 +115,8 @@ final class SimulatedQueue {
 
     private Answer store(Endpoint uploader, byte[] bytes) {
         List<Long> pins = new ArrayList<>();
-        ManifestHead head = ManifestHead.read(new ByteArrayInputStream(bytes), Integer.MAX_VALUE, pins::add);
+        List<String> held = new ArrayList<>();
+        ManifestHead head = ManifestHead.read(new ByteArrayInputStream(bytes), Integer.MAX_VALUE, pins::add, held::add);
         Optional<String> digest =
                 frame(head.position()).map(frame -> HexFormat.of().formatHex(Sha256Digest.of(frame.bytes())));
         if (head.position() < log.first() || !digest.equals(Optional.of(head.frameDigest()))) {
@@ -118,7 +125,7 @@ final class SimulatedQueue {
         StoredCheckpoint name = new StoredCheckpoint(head.position(), head.digest(), uploader);
         if (!checkpoints().contains(name)) {
             time.note("the node has a checkpoint at " + name.position());
-            uploads.add(new Upload(name, pins, bytes));
+            uploads.add(new Upload(name, pins, held, bytes));
             uploads.sort(Comparator.comparingLong(upload -> upload.name().position()));
         }
         if (log.bytes() > logBytes.getAsLong() * 3 / 4) {
@@ -141,7 +148,13 @@ final class SimulatedQueue {
         log.trimTo((int) (log.last() - base));
     }
 
+    /** Frees the files that the newest checkpoint does not list. Call it only when no later record names one that is needed. */
+    void freeFiles() {
+        files.retain(uploads.get(uploads.size() - 1).files());
+    }
+
     void copy() {
+        files.copy();
         log.copy();
         copiedUploads = List.copyOf(uploads);
         copiedKept = kept;
@@ -150,6 +163,7 @@ final class SimulatedQueue {
     /** Goes back to the last {@link #copy}. */
     void restore() {
         log.restore();
+        files.restore();
         uploads = new ArrayList<>(copiedUploads);
         kept = copiedKept;
     }

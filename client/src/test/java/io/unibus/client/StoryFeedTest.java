@@ -136,6 +136,7 @@ final class StoryFeedTest {
 
     @Test
     void longJobKeepsTheRecordsThatTheNodeDropsAtItsEnd() {
+        world.alice.in(scene.room).upgrade();
         scene.work(world.bob, run -> {
             run.step("early", () -> "x");
             run.sleep("long", LONG);
@@ -144,14 +145,14 @@ final class StoryFeedTest {
         world.time.pass(MOMENT);
         scene.trim();
         Follower follower = caughtUp();
-        follower.feed.prefetch();
         job.await(LONG);
+        world.time.pass(QueueScene.MAX_AGE.dividedBy(3));
         scene.storage.shown = frame -> Optional.empty();
 
         follower.read();
 
         assertThat(follower.stories).map(JobStory::missing).containsExactly(0L);
-        assertThat(caughtUp().stories).map(JobStory::missing).containsExactly(3L);
+        assertThat(follower.stories.get(0).archivedBy()).isPresent();
     }
 
     @ParameterizedTest

@@ -1,7 +1,6 @@
 package io.unibus.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.unibus.client.BusRoom;
@@ -169,8 +168,7 @@ final class QueueIT {
         assertAllDone(List.of(waiting));
         JobHandle again = connect("alice").room(room.id()).jobs().submit(early);
         assertThat(again.isDuplicate()).isTrue();
-        assertThatThrownBy(() -> again.await(HangLimit.DURATION))
-                .hasMessageContaining("is done, but the queue no longer has its result");
+        assertThat(again.await(HangLimit.DURATION).bytes()).hasSize(800_000);
     }
 
     @Test

@@ -55,7 +55,6 @@ public final class FeedCopier implements StoryFeed.Listener {
         while (stopped.getCount() > 0) {
             try {
                 catchUp();
-                feed.prefetch();
                 isFailing = false;
             } catch (UnreachableException | ProblemException e) {
                 if (e instanceof ProblemException problem && !isTransient(problem)) {
@@ -101,7 +100,7 @@ public final class FeedCopier implements StoryFeed.Listener {
         sink.skipped(gap, cursor);
         String cause = switch (gap.reason()) {
             case TRIMMED ->
-                "the log was trimmed before it was read. Keep this command running with --follow, or enlarge the queue with `unibus room resize`";
+                "the log was trimmed before it was read. Find those jobs with `unibus job list --since --until`, and keep this command running with --follow";
             case DAMAGED -> "the log has lost records. See `unibus check`";
             case DISPUTED ->
                 "a member contradicts the queue's checkpoint, which may hide later jobs too. Look for a false checkpoint in the logs of the workers";

@@ -16,7 +16,8 @@ public final class StoryViews {
     public static JsonMap story(JobStory story) {
         return Json.object()
                 .with("story", JsonViews.list(story.events(), StoryViews::event))
-                .with("story_missing", story.missing());
+                .with("story_missing", story.missing())
+                .withOptional("archived_by", story.archivedBy().map(author -> author.member().nkey()));
     }
 
     public static JsonMap event(StoryEvent event) {

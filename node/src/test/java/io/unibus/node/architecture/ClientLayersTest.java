@@ -47,6 +47,7 @@ final class ClientLayersTest {
             "call",
             "run.error",
             "run",
+            "queue.archive",
             "queue.log",
             "queue.search",
             "queue.question",

@@ -3,7 +3,6 @@ package io.unibus.cli.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.cli.call.ServiceScene;
-import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
@@ -19,12 +18,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -89,7 +85,6 @@ final class JobArchiveIT {
     void archiveHasEachOf5000JobsThroughKillsAndTrims() throws Exception {
         jobs.work("pay", job -> job.step("draft", () -> "x".repeat(4_000)));
         List<String> ids = new ArrayList<>();
-        Set<Instant> beginnings = new HashSet<>();
         Process follower = follow();
         for (int round = 1; round <= ROUNDS; round++) {
             ids.addAll(finish(Collections.nCopies(JOBS_PER_ROUND, JobRequest.to("pay"))));
@@ -100,15 +95,14 @@ final class JobArchiveIT {
             } else if (round % 2 == 0) {
                 Polling.everyMillis(200).await("the archive", () -> lines().size() >= ids.size());
             }
-            QueueAdmin.of(jobs).stories().endedSince().ifPresent(beginnings::add);
         }
 
-        assertThat(beginnings).as("trims").hasSizeGreaterThan(3);
+        assertThat(succeed("job show queue --json " + ids.get(ids.size() / 2))).as("trims").contains("archived_by");
         assertThat(archived().stream().sorted()).isEqualTo(ids.stream().sorted().toList());
         assertThat(scene.run("bob", "job list queue", "--archive", file.toString())
                         .err())
                 .contains("another command");
-        assertThat(scene.run("bob", "job result queue " + ids.get(0)).err()).contains("have expired");
+        assertThat(succeed("job show queue --step draft " + ids.get(0))).contains("x".repeat(4_000));
 
         follower.destroyForcibly().waitFor();
         for (int round = 0; round < ROUNDS / 2; round++) {

@@ -26,9 +26,13 @@ public final class StoryRows {
         StoryRows rows = new StoryRows();
         story.events().forEach(rows::add);
         rows.table.print(out);
+        story.archivedBy().ifPresent(author -> {
+            out.println();
+            out.println("This story was archived by " + JobCells.member(author.member(), author.name()) + ".");
+        });
         if (story.missing() > 0) {
             out.println();
-            out.println("This story is incomplete: the log no longer has " + story.missing() + " of these events.");
+            out.println("This story is incomplete: the queue no longer has " + story.missing() + " of these events.");
         }
     }
 

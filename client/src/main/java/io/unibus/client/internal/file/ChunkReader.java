@@ -57,17 +57,20 @@ final class ChunkReader {
         }
     }
 
+    /** Returns any chunk of the content. */
+    byte[] read(int number) {
+        byte[] plain = fetch(number);
+        if (!index.matches(number, plain)) {
+            throw FileProblems.damaged(id, "chunk " + number + " has another hash");
+        }
+        return plain;
+    }
+
     /** Returns the next chunk; empty after the last one. */
     Optional<byte[]> next() {
         while (requested < descriptor.contentChunks() && transfer.hasSpace()) {
             int number = requested++;
-            transfer.start(() -> {
-                byte[] plain = fetch(number);
-                if (!index.matches(number, plain)) {
-                    throw FileProblems.damaged(id, "chunk " + number + " has another hash");
-                }
-                return plain;
-            });
+            transfer.start(() -> read(number));
         }
         return transfer.isIdle() ? Optional.empty() : Optional.of(transfer.next());
     }

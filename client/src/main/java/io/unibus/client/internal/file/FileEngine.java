@@ -207,11 +207,20 @@ public final class FileEngine implements RoomFiles, HeldFiles {
     @Override
     public InputStream open(String id, long size, Duration timeout) {
         FileTransfer transfer = new FileTransfer(room, timeout);
+        return new ChunkInput(transfer, chunksOf(transfer, id, size));
+    }
+
+    @Override
+    public byte[] readChunk(String id, long size, int number) {
+        return run(BoundedWaits.TIMEOUT, transfer -> chunksOf(transfer, id, size).read(number));
+    }
+
+    private ChunkReader chunksOf(FileTransfer transfer, String id, long size) {
         FileSeals.Opened opened = resolve(transfer, id);
         if (opened.file().size() != size) {
             throw FileProblems.damaged(opened.id(), "its job states another size");
         }
-        return new ChunkInput(transfer, new ChunkReader(transfer, opened));
+        return new ChunkReader(transfer, opened);
     }
 
     @Override
@@ -272,7 +281,12 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public String hold(JobContent content, Duration timeout) {
-        return hold(FileSeals.JOB_NAME, content, timeout, Optional.empty());
+        return hold(FileSeals.JOB_NAME, content, timeout);
+    }
+
+    @Override
+    public String hold(String name, JobContent content, Duration timeout) {
+        return hold(name, content, timeout, Optional.empty());
     }
 
     private String hold(String name, JobContent content, Duration timeout, Optional<SpaceWait> wait) {

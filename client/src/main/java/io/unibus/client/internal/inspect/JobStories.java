@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells what the jobs of a queue have done, for as long as its log has that. Each method waits for a node. Thread-safe. */
+/** Tells what the jobs of a queue have done, for as long as its log or its archive has that. Each method waits for a node. Thread-safe. */
 public interface JobStories {
     /** Fetches all records of an open or ended job. Values are cut after a number of bytes, but no question or accepted answer is. */
     JobStory of(JobHandle job, int valueBytes);

@@ -35,7 +35,4 @@ public interface StoryFeed {
 
     /** Returns the place up to which the log was read. */
     String cursor();
-
-    /** Fetches the older records of open jobs, unless it has done so. A node may drop them as soon as such a job ends. */
-    void prefetch();
 }

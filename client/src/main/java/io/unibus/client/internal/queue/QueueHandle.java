@@ -166,6 +166,7 @@ final class QueueHandle implements JobHandle {
                         log.records().read(known.source().record()),
                         "job " + id,
                         results::isReading)
+                .or(() -> log.archive().recordOf(known, known.source().record()))
                 .flatMap(signed -> QueueLog.submissionOf(known, signed))
                 .map(record -> JobRequests.fromRecord(record, log.host().files()));
     }

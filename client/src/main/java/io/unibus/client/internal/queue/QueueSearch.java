@@ -2,12 +2,15 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.archive.Clues;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.DeletionMarks;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.search.JobFilter;
 import io.unibus.client.internal.queue.search.QueueScan;
+import io.unibus.client.internal.queue.story.StoryReader;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
@@ -16,6 +19,7 @@ import io.unibus.client.job.JobQuery;
 import io.unibus.client.job.JobSearch;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -39,13 +43,15 @@ final class QueueSearch {
     private final LiveLedger live;
     private final QueueIdling idling;
     private final QueueViews views;
+    private final StoryReader past;
     private final QueueHandle.Factory handles;
 
-    QueueSearch(QueueLog log, QueueIdling idling, QueueViews views, QueueHandle.Factory handles) {
+    QueueSearch(QueueLog log, QueueIdling idling, QueueViews views, StoryReader past, QueueHandle.Factory handles) {
         this.log = log;
         this.live = log.live();
         this.idling = idling;
         this.views = views;
+        this.past = past;
         this.handles = handles;
     }
 
@@ -75,7 +81,7 @@ final class QueueSearch {
         Predicate<LedgerJob> matches = job -> job.id().toString().startsWith(digits);
         List<LedgerJob> found = idling.atEnd(
                 state -> state.jobs().stream().filter(matches).limit(2).toList());
-        found = found.isEmpty() ? log.ended().latest(matches, 1, 2) : found;
+        found = found.isEmpty() ? log.ended().latest(Clues.ANY.idPrefix(digits), matches, 1, 2) : found;
         found = found.isEmpty() ? findByResults(digits) : found;
         if (found.size() > 1) {
             throw new ProblemException(
@@ -99,7 +105,22 @@ final class QueueSearch {
 
     JobSearch search(JobQuery query) {
         idling.noteUse();
-        return new QueueScan(log, query, matching(query.phases(), Optional.empty()).and(views::isKept), views::detailsOf);
+        return new QueueScan(log, query, new QueueScan.JobViews() {
+            @Override
+            public boolean isShown(LedgerJob job) {
+                return query.phases().contains(views.phaseOf(job)) && views.isKept(job);
+            }
+
+            @Override
+            public JobDetails detailsOf(LedgerJob job) {
+                return views.detailsOf(job);
+            }
+
+            @Override
+            public Optional<Instant> lostUntil() {
+                return past.lostUntil();
+            }
+        });
     }
 
     List<JobInfo> list() {
@@ -109,14 +130,12 @@ final class QueueSearch {
 
     /** Returns the latest job with a key of each submitter and service. */
     List<JobInfo> withKey(String key) {
-        Pattern anyRun = Pattern.compile(Pattern.quote(key) + "( ↻[0-9a-f]{32})?"); // see RerunKeys
-        Predicate<LedgerJob> matches = job -> views.isKept(job)
-                && !key.isEmpty()
-                && anyRun.matcher(job.terms().key()).matches();
+        Predicate<LedgerJob> matches =
+                job -> !key.isEmpty() && job.terms().givenKey().equals(key) && views.isKept(job);
         List<JobInfo> found = new ArrayList<>(idling.atEnd(state ->
                 state.jobs().stream().filter(matches).map(views::infoOf).toList()));
         Collections.reverse(found);
-        log.ended().latest(matches, MAX_WITH_KEY, MAX_WITH_KEY).forEach(job -> found.add(views.infoOf(job)));
+        log.ended().latest(Clues.ANY.key(key), matches, MAX_WITH_KEY, MAX_WITH_KEY).forEach(job -> found.add(views.infoOf(job)));
         Map<KeyScope, JobInfo> latest = new LinkedHashMap<>();
         found.forEach(job -> latest.putIfAbsent(new KeyScope(job.submitter(), job.service()), job));
         return List.copyOf(latest.values());
@@ -150,8 +169,9 @@ final class QueueSearch {
             Set<BinaryId> listed =
                     found.stream().map(job -> BinaryId.parse(job.info().id())).collect(Collectors.toSet());
             int left = limit - found.size();
+            Clues clues = JobFilter.cluesOf(JobQuery.all().phases(phases));
             log.ended()
-                    .latest(matches.and(job -> !listed.contains(job.id())), left, left)
+                    .latest(service.map(clues::service).orElse(clues), matches.and(job -> !listed.contains(job.id())), left, left)
                     .forEach(job -> found.add(views.detailsOf(job)));
         }
         return found;

@@ -166,7 +166,7 @@ final class QueueSubmitter {
     /** Finds the done job that a submission has repeated. It does not fail, since the other jobs of its batch are stored. */
     private LedgerJob doneJob(BinaryId id, JobRequest request) {
         try {
-            return log.ended().findInLog(id).orElseGet(() -> {
+            return log.ended().findWhole(id).orElseGet(() -> {
                 LedgerJob trimmed = log.ended()
                         .findByResult(id, Optional.of(JobRequests.termsOf(request)))
                         .orElseGet(() -> outlineOf(id, request));

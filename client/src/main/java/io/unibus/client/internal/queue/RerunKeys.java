@@ -2,7 +2,6 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.DoneJob;
-import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.QueueLog;
@@ -78,10 +77,11 @@ final class RerunKeys {
             return log.host().files().describe(job.file().get().toString()).isPresent();
         }
         return log.ended()
-                .findInLog(job.id())
-                .flatMap(LedgerJob::result)
-                .flatMap(result -> BoundedWaits.awaitRead(
-                        log.host().runtime(), log.records().read(result), "job " + job.id(), log.records()::isReading))
+                .findWhole(job.id())
+                .flatMap(done -> done.result()
+                        .flatMap(result -> BoundedWaits.awaitRead(
+                                        log.host().runtime(), log.records().read(result), "job " + job.id(), log.records()::isReading)
+                                .or(() -> log.archive().recordOf(done, result))))
                 .isPresent();
     }
 }

@@ -32,6 +32,8 @@ public record FileReservation(long size, int chunks, Optional<Duration> keep) {
     public static final String NEVER_FITS = "the file alone exceeds this limit";
 
     private static final Pattern TAKEN = Pattern.compile("of which (\\d{1,18}) are taken");
+    private static final Pattern NUMBERS =
+            Pattern.compile("is (\\d{1,18}) bytes, of which (\\d{1,18}) are taken, and this file needs (\\d{1,18})");
 
     /** @throws MalformedException when a value is out of range */
     public FileReservation {
@@ -71,6 +73,16 @@ public record FileReservation(long size, int chunks, Optional<Duration> keep) {
     /** Returns whether the detail of a node's refusal says that no free space would let the file in. */
     public static boolean isRefusedForGood(String detail) {
         return detail.contains(NEVER_FITS);
+    }
+
+    /** Returns the bytes by which a file would exceed a limit, as the detail of a node's refusal states them. */
+    public static OptionalLong lackingBytesIn(String detail) {
+        Matcher numbers = NUMBERS.matcher(detail);
+        return numbers.find()
+                ? OptionalLong.of(Long.parseLong(numbers.group(2))
+                        + Long.parseLong(numbers.group(3))
+                        - Long.parseLong(numbers.group(1)))
+                : OptionalLong.empty();
     }
 
     /** Returns the bytes that other files take of a limit, as the detail of a node's refusal states them. */

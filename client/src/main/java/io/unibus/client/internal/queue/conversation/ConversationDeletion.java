@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.conversation;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.archive.Clues;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
@@ -44,7 +45,7 @@ final class ConversationDeletion {
     /** Returns whether there were turns. The marks come first, so that a repetition still finds the jobs of an interrupted deletion. */
     boolean run() {
         log.host().epochs().ownRights().requireSend();
-        List<LedgerJob> ofGroup = jobsWhere(job -> job.terms().group().equals(group));
+        List<LedgerJob> ofGroup = jobsWhere(Clues.ANY.group(group), job -> job.terms().group().equals(group));
         List<StoredTurn> turns = stored();
         Set<BinaryId> jobs = withDescendants(ofGroup, jobsOf(turns, ofGroup));
         List<BinaryId> unmarked = new MarkWriter(log).put(jobs);
@@ -64,11 +65,11 @@ final class ConversationDeletion {
         return log.atEnd(state -> StoredTurn.allIn(state, prefix));
     }
 
-    /** Returns jobs of the ledger and of the whole log. */
-    private List<LedgerJob> jobsWhere(Predicate<LedgerJob> matches) {
+    /** Returns jobs of the ledger, of the whole log and of the archive. */
+    private List<LedgerJob> jobsWhere(Clues clues, Predicate<LedgerJob> matches) {
         List<LedgerJob> jobs = new ArrayList<>(
                 log.atEnd(state -> state.jobs().stream().filter(matches).toList()));
-        jobs.addAll(log.ended().latest(matches, Integer.MAX_VALUE, Integer.MAX_VALUE));
+        jobs.addAll(log.ended().latest(clues, matches, Integer.MAX_VALUE, Integer.MAX_VALUE));
         return jobs;
     }
 
@@ -97,7 +98,7 @@ final class ConversationDeletion {
                 ofGroup.stream().filter(job -> roots.contains(job.id())).toList());
         while (all.addAll(children)) {
             Set<BinaryId> parents = children;
-            children = childrenOf(jobsWhere(job -> parents.contains(job.id())));
+            children = childrenOf(jobsWhere(Clues.ANY.ids(parents), job -> parents.contains(job.id())));
         }
         return all;
     }

@@ -7,6 +7,7 @@ import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.DeletionMarks;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.ArchiveFile;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -56,10 +57,20 @@ final class MarkWriter {
         return refused;
     }
 
-    /** Returns the marks whose jobs the log had dropped at a time. It is trimmed late, so they last twice as long as an ended job. */
+    /**
+     * Returns the marks whose jobs the queue had dropped at a time. The log is trimmed late, so they last twice as long as an ended job.
+     * They also outlast each file of the archive that may hold their job, which a longer age would show again.
+     */
     List<LedgerValue> expiredAt(long time) {
-        long limit = time - 2 * log.host().policy().maxAge().toMillis();
+        long age = log.host().policy().maxAge().toMillis();
         synchronized (log.live()) {
+            long limit = log.live()
+                            .state()
+                            .archive()
+                            .files()
+                            .mapToLong(ArchiveFile::firstEnd)
+                            .reduce(time - age, Math::min)
+                    - age;
             return log.live().state().valuesWith(DeletionMarks.PREFIX).stream()
                     .filter(mark ->
                             mark.version() <= limit && FORM.matcher(mark.name()).matches())

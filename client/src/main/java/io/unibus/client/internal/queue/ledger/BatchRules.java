@@ -88,6 +88,10 @@ final class BatchRules {
             return flows.value(value, id);
         } else if (record instanceof QueueRecord.Pause pause) {
             return pause(pause);
+        } else if (record instanceof QueueRecord.Archive archive) {
+            return archive(archive);
+        } else if (record instanceof QueueRecord.ShrinkArchive shrink) {
+            return state.archive.shrink(shrink.keptBytes(), batch.time());
         }
         throw new IllegalStateException(
                 "the ledger has no rule for " + record.getClass().getSimpleName());
@@ -215,11 +219,21 @@ final class BatchRules {
         return RecordVerdict.APPLIED;
     }
 
+    private RecordVerdict archive(QueueRecord.Archive record) {
+        if (!state.cuts.contains(record.cut())) {
+            return RecordVerdict.IGNORED;
+        }
+        RecordVerdict verdict = state.archive.add(record, sender, batch.time());
+        state.archive.passEmpty(state.lastCut().position());
+        return verdict;
+    }
+
     private RecordVerdict sweep() {
         hasSwept = true;
         long now = batch.time();
         List.copyOf(state.jobs.keySet()).forEach(job -> state.dropIfOld(job, now));
         List.copyOf(state.done.keySet()).forEach(job -> state.dropIfOld(job, now));
+        state.archive.dropEndedBy(now - state.maxAge);
         state.services.values().forEach(service -> service.tenants.dropIdle(now));
         int before = state.services.size();
         state.services

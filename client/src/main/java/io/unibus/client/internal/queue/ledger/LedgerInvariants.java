@@ -66,6 +66,7 @@ final class LedgerInvariants {
                 (name, service) -> check(service.jobs == jobs.getOrDefault(name, 0), "a service miscounts its jobs"));
         checkTenants();
         check(state.done.size() <= state.sizes().doneJobs(), "too many done jobs are kept");
+        check(state.archive.fullness() <= 1, "the archive is beyond its budget");
         check(state.cuts.size() <= QueueLedger.MAX_CUTS, "too many cuts are kept");
     }
 

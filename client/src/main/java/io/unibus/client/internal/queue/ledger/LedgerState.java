@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue.ledger;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.record.ArchiveFile;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -37,6 +38,10 @@ public final class LedgerState {
     long maxAge;
 
     final QueueSpace space;
+    final LedgerArchive archive;
+
+    /** The jobs that have left in the present frame, for the archive. They are no part of the state. */
+    final List<LedgerJob> left = new ArrayList<>();
 
     /** The open and failed jobs, oldest first. */
     final Map<BinaryId, LedgerJob> jobs = new LinkedHashMap<>();
@@ -64,6 +69,7 @@ public final class LedgerState {
     LedgerState(HistoryPolicy policy) {
         this.maxAge = policy.maxAge().toMillis();
         this.space = new QueueSpace(QueueSizes.of(policy));
+        this.archive = new LedgerArchive(space);
     }
 
     /** Returns the limits that follow from the size in the highest link. */
@@ -215,6 +221,15 @@ public final class LedgerState {
 
     /** Removes a job that has ended, and its failed children. A child whose undo has failed stays, since it needs a retry. */
     void drop(LedgerJob job) {
+        drop(job, job.status != LedgerJob.Status.FAILED);
+    }
+
+    /** @param isArchived false for a failed job that is forgotten or too old, and so for its children */
+    private void drop(LedgerJob job, boolean isArchived) {
+        if (isArchived) {
+            left.add(job);
+            archive.noteLeft(hasSecondRules ? position : 0);
+        }
         jobs.remove(job.id());
         job.key().ifPresent(keys::remove);
         serviceOf(job).jobs--;
@@ -233,7 +248,7 @@ public final class LedgerState {
             job.flow
                     .children()
                     .forEach(
-                            child -> jobOf(child).filter(kept -> !kept.isOpen() && !kept.isUndoing()).ifPresent(this::drop));
+                            child -> jobOf(child).filter(kept -> !kept.isOpen() && !kept.isUndoing()).ifPresent(failed -> drop(failed, isArchived)));
         }
     }
 
@@ -257,6 +272,7 @@ public final class LedgerState {
                 .values()
                 .forEach(schedule -> add.accept(schedule.source().record().file()));
         done.values().forEach(job -> add.accept(job.file()));
+        archive.files().forEach(file -> files.add(file.id().toString()));
         for (LedgerJob job : jobs.values()) {
             add.accept(job.source().record().file());
             job.steps.forEach(step -> add.accept(step.value().file()));
@@ -265,11 +281,12 @@ public final class LedgerState {
         return List.copyOf(files);
     }
 
-    /** Returns the earliest end of a job or a service that a sweep can drop. */
+    /** Returns the earliest end of a job, a service or a file of the archive that a sweep can drop. */
     public OptionalLong oldestEnd() {
         return Stream.of(
                         jobs.values().stream().filter(job -> !job.isOpen()).mapToLong(LedgerJob::ended),
                         done.values().stream().mapToLong(DoneJob::ended),
+                        archive.files().mapToLong(ArchiveFile::lastEnd),
                         services.values().stream()
                                 .filter(LedgerService::isUnused)
                                 .mapToLong(service -> service.idleSince(maxAge)))
@@ -303,6 +320,10 @@ public final class LedgerState {
 
     public QueueCut lastCut() {
         return cuts.getLast();
+    }
+
+    public LedgerArchive archive() {
+        return archive;
     }
 
     public QueueSpace space() {

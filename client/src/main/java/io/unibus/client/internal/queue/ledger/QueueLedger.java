@@ -39,10 +39,11 @@ public final class QueueLedger {
      *
      * @param verdicts one for each record of a batch that counts
      * @param ended the jobs that it has ended
+     * @param left the jobs that belong into the archive now: those that are done or cancelled, and their failed children
      * @param cut the state after it, if a cut follows it
      */
     public record FrameEffect(
-            Admission admission, List<RecordVerdict> verdicts, List<LedgerJob> ended, Optional<LedgerSnapshot> cut) {}
+            Admission admission, List<RecordVerdict> verdicts, List<LedgerJob> ended, List<LedgerJob> left, Optional<LedgerSnapshot> cut) {}
 
     private final LedgerState state;
     private final MemberRoles members;
@@ -108,20 +109,34 @@ public final class QueueLedger {
         effort += charge + FRAME_EFFORT;
         Admission admission = batch.map(this::admit).orElse(Admission.REFUSED);
         if (admission != Admission.COUNTED) {
-            return new FrameEffect(admission, List.of(), List.of(), cutIfDue(frame, false));
+            return new FrameEffect(admission, List.of(), List.of(), List.of(), cutIfDue(frame, false));
         }
         QueueBatch counted = batch.orElseThrow();
         effort += (long) counted.records().size() * RECORD_EFFORT;
         if (counted.link() > state.link) {
-            state.link = counted.link();
-            state.hasSecondRules = members.hasSecondRules(state.link);
-            members.resizedLimits(state.link).ifPresent(state::resize);
+            adopt(counted.link());
         }
         BatchRules rules = new BatchRules(state, counted, members, charge);
         List<RecordVerdict> verdicts = rules.apply();
+        List<LedgerJob> left = takeLeft();
         Optional<LedgerSnapshot> cut = cutIfDue(frame, rules.hasSwept());
         assert invariants.holdAfterBatch(cut.isPresent()) : invariants.report();
-        return new FrameEffect(admission, verdicts, rules.ended(), cut);
+        return new FrameEffect(admission, verdicts, rules.ended(), left, cut);
+    }
+
+    private void adopt(long link) {
+        if (!state.hasSecondRules && members.hasSecondRules(link)) {
+            state.archive.noteLeft(state.position - 1); // so the first segment saves what the log still has
+        }
+        state.link = link;
+        state.hasSecondRules = members.hasSecondRules(link);
+        members.resizedLimits(link).ifPresent(state::resize);
+    }
+
+    private List<LedgerJob> takeLeft() {
+        List<LedgerJob> left = List.copyOf(state.left);
+        state.left.clear();
+        return left;
     }
 
     private Admission admit(QueueBatch batch) {
@@ -151,6 +166,9 @@ public final class QueueLedger {
         // A repeat of such a writer's batch names a cut that no longer counts.
         long oldest = state.oldestCut().position();
         state.writers.values().removeIf(writer -> writer.held().isEmpty() && writer.lastPosition <= oldest);
+        if (state.hasSecondRules) {
+            state.archive.passEmpty(state.position);
+        }
         byte[] encoded = StateEncoder.encode(state);
         String digest = hexDigestOf(encoded);
         state.cuts.add(new QueueCut(state.position, BinaryId.parse(digest)));

@@ -60,7 +60,10 @@ public final class RecordRights {
         } else if (record instanceof QueueRecord.Tick tick) {
             return schedule.apply(tick.name()).allMatch(this::serves);
         }
-        return record instanceof QueueRecord.Sweep && rights.mayServeAny();
+        boolean isUpkeep = record instanceof QueueRecord.Sweep
+                || record instanceof QueueRecord.Archive
+                || record instanceof QueueRecord.ShrinkArchive;
+        return isUpkeep && rights.mayServeAny();
     }
 
     private boolean isOwn(JobSource job) {

@@ -64,6 +64,7 @@ final class StateDecoder {
         }
         if (hasSecondRules) {
             state.services.values().forEach(this::pauseAndTenants);
+            state.archive.read(in, () -> shared(endpoints, in::endpoint), state.position);
         }
         in.requireEnd();
         state.jobs.values().forEach(this::requireFamily);

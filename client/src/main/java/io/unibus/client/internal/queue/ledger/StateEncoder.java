@@ -49,6 +49,7 @@ final class StateEncoder {
         }
         if (hasSecondRules) {
             state.services.values().forEach(this::pauseAndTenants);
+            state.archive.write(out, author -> shared(endpoints, author, out::endpoint));
         }
         return out.toBytes();
     }

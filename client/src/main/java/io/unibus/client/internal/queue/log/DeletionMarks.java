@@ -5,7 +5,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 
 /**
- * The empty values that mark the jobs of deleted conversations. The log keeps such a job until it is trimmed, so each reader of jobs asks
+ * The empty values that mark the jobs of deleted conversations. The log and the archive keep such a job until its age, so each reader of jobs asks
  * here before it shows one. Thread-safe.
  */
 public final class DeletionMarks {

@@ -1,70 +1,76 @@
 package io.unibus.client.internal.queue.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.client.UnreachableException;
 import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.queue.archive.Clues;
+import io.unibus.client.internal.queue.archive.JobBlock;
+import io.unibus.client.internal.queue.archive.SegmentReader;
 import io.unibus.client.internal.queue.ledger.DoneJob;
+import io.unibus.client.internal.queue.ledger.LedgerArchive;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
-import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.record.ArchiveFile;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Finds the jobs that are done or cancelled, which the ledger no longer has. It remembers the latest ones, and replays the log
- * for others, from one checkpoint to the next, backwards. Thread-safe.
+ * Finds the jobs that have left the ledger: those that are done or cancelled, and their failed children. It remembers the latest ones,
+ * reads the log for those that the archive lacks, and the archive for the rest. Thread-safe.
  */
 public final class EndedJobs implements LedgerObserver {
+    /**
+     * The places of all such jobs at one moment. A job may be in several.
+     *
+     * @param recent oldest first; they are all that have left after {@code logThrough}
+     * @param logAfter the position up to which the files have them
+     * @param files oldest first
+     */
+    public record Places(List<LedgerJob> recent, LogParts log, long logAfter, long logThrough, List<ArchiveFile> files) {}
+
     private final QueueHost host;
     private final LiveLedger live;
-    private final QueueFrameOpener frames;
-    private final QueueCheckpoints checkpoints;
+    private final LogReplay replay;
+    private final SegmentReader segments;
 
     /** The jobs that the ledger has ended, oldest first. */
     @GuardedBy("live")
     private RememberedJobs recent = new RememberedJobs();
 
-    /** The jobs that ended around the one that a replay has found last. A program often asks for them next. */
+    /** The older jobs that were looked up last. */
     @GuardedBy("live")
-    private RememberedJobs replayed = new RememberedJobs();
+    private RememberedJobs found = new RememberedJobs();
 
     /** The position after which {@link #recent} is complete. */
     @GuardedBy("live")
     private long completeAfter;
 
-    /** The position up to which the log was trimmed when a node was last asked. */
-    private volatile long trimmedUpTo;
+    @GuardedBy("live")
+    private LogParts parts;
 
-    public EndedJobs(QueueHost host, LiveLedger live, QueueFrameOpener frames, QueueCheckpoints checkpoints) {
+    public EndedJobs(QueueHost host, LiveLedger live, LogReplay replay, SegmentReader segments) {
         this.host = host;
         this.live = live;
-        this.frames = frames;
-        this.checkpoints = checkpoints;
+        this.replay = replay;
+        this.segments = segments;
+        this.parts = new LogParts(host, live, replay);
     }
 
     @Override
     public void replaced(Optional<StoredCheckpoint> origin, List<StoredCheckpoint> unreadable) {
         synchronized (live) {
             recent = new RememberedJobs();
-            trimmedUpTo = 0;
-            replayed = new RememberedJobs();
+            found = new RememberedJobs();
+            parts = new LogParts(host, live, replay);
             completeAfter = live.position();
         }
     }
@@ -72,8 +78,8 @@ public final class EndedJobs implements LedgerObserver {
     @Override
     public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
         synchronized (live) {
-            for (LedgerJob job : effect.ended()) {
-                Optional<LedgerJob> displaced = hasLeft(job) ? recent.add(job) : Optional.empty();
+            for (LedgerJob job : effect.left()) {
+                Optional<LedgerJob> displaced = recent.add(job);
                 if (displaced.isPresent()) {
                     completeAfter = Math.max(
                             completeAfter,
@@ -83,7 +89,7 @@ public final class EndedJobs implements LedgerObserver {
         }
     }
 
-    /** Returns whether a job has left the ledger for good. */
+    /** Returns whether a job has left the ledger for good by its own end. */
     public static boolean hasLeft(LedgerJob job) {
         return job.status() == LedgerJob.Status.DONE || job.status() == LedgerJob.Status.CANCELLED;
     }
@@ -92,25 +98,25 @@ public final class EndedJobs implements LedgerObserver {
     public Optional<LedgerJob> known(BinaryId id) {
         synchronized (live) {
             Optional<LedgerJob> ended = recent.find(id);
-            Optional<LedgerJob> older = replayed.find(id);
+            Optional<LedgerJob> older = found.find(id);
             return live.state().job(id).or(() -> ended).or(() -> older);
         }
     }
 
-    /** Remembers a job that has left the log, and of which a submitter has told the terms. */
+    /** Remembers a job that a lookup has found, or of which a submitter has told the terms. */
     public void remember(LedgerJob job) {
         synchronized (live) {
-            replayed.add(job);
+            found.add(job);
         }
     }
 
-    /** Finds one job, in the log or by the file of its result. */
+    /** Finds one job, whole or by the file of its result. */
     public Optional<LedgerJob> find(BinaryId id) {
-        return findInLog(id).or(() -> findByResult(id, Optional.empty()));
+        return findWhole(id).or(() -> findByResult(id, Optional.empty()));
     }
 
     /**
-     * Finds a job by the file of its result, which outlasts the log.
+     * Finds a job by the file of its result, which may outlast the job.
      *
      * @param terms those of the job, if a submitter has told them
      */
@@ -138,147 +144,100 @@ public final class EndedJobs implements LedgerObserver {
                         name.attempt()));
     }
 
-    /** Finds one job. If it has a key, the ledger knows where it ended. */
-    public Optional<LedgerJob> findInLog(BinaryId id) {
-        Optional<DoneJob> done;
+    /** Finds one job with its steps and errors. If it has a key, the ledger knows where and when it ended. */
+    public Optional<LedgerJob> findWhole(BinaryId id) {
+        Clues clues = Clues.ANY.ids(List.of(id));
+        Places places;
         synchronized (live) {
-            done = live.state().doneJob(id);
+            Optional<LedgerJob> known = known(id);
+            if (known.isPresent()) {
+                return known;
+            }
+            places = placesWith(List.of());
+            DoneJob done = live.state().doneJob(id).orElse(null);
+            if (done != null) {
+                clues = clues.ended(done.ended(), done.ended());
+                long after = Math.max(places.logAfter(), done.position() - 1);
+                places = new Places(List.of(), parts, after, done.position(), places.files());
+            }
         }
-        return known(id)
-                .or(() -> done.filter(job -> job.position() <= trimmedUpTo).isPresent()
-                        ? Optional.empty()
-                        : search(id, done.map(DoneJob::position)));
+        Optional<LedgerJob> job =
+                new Lookup(clues, one -> one.id().equals(id), 1, 1).in(places).stream().findFirst();
+        synchronized (live) {
+            if (places.log().equals(parts)) { // a restore may have undone its end
+                job.ifPresent(found::add);
+            }
+        }
+        return job;
     }
 
-    private Optional<LedgerJob> search(BinaryId id, Optional<Long> position) {
-        RememberedJobs around = new RememberedJobs();
-        List<LedgerJob> found = new ArrayList<>();
-        AtomicLong weightAfter = new AtomicLong();
-        replay(
-                position,
-                job -> {
-                    if (found.isEmpty() || !RememberedJobs.isHalf(weightAfter.addAndGet(job.wholeWeight()))) {
-                        around.add(job);
-                    }
-                    if (job.id().equals(id)) {
-                        found.add(job);
-                    }
-                },
-                () -> !found.isEmpty());
+    /** Returns the places as they are now, with those of the recent jobs that are of a kind. */
+    public Places places(Predicate<LedgerJob> kind) {
         synchronized (live) {
-            replayed = found.isEmpty() ? replayed : around;
+            return placesWith(recent.all().stream().filter(kind).toList());
         }
-        return found.stream().findFirst();
+    }
+
+    @GuardedBy("live")
+    private Places placesWith(List<LedgerJob> latest) {
+        LedgerArchive archive = live.state().archive();
+        return new Places(
+                latest,
+                parts,
+                archive.through(),
+                completeAfter,
+                archive.jobs().stream().map(LedgerArchive.Segment::file).toList());
     }
 
     /**
      * Returns the latest jobs of a kind, the latest first.
      *
-     * @param enough the number at which no older part of the log is read
+     * @param clues that all jobs of this kind fit
+     * @param enough the number at which no older part of the log, and no older file, is read
      */
-    public List<LedgerJob> latest(Predicate<LedgerJob> kind, int enough, int limit) {
-        Map<BinaryId, LedgerJob> found = new LinkedHashMap<>();
-        ArrayDeque<LedgerJob> part = new ArrayDeque<>();
-        Consumer<LedgerJob> collect = job -> {
-            if (kind.test(job) && !found.containsKey(job.id())) {
-                part.addFirst(job);
-                if (found.size() + part.size() > limit) {
-                    part.removeLast();
-                }
-            }
-        };
-        BooleanSupplier endPart = () -> {
-            part.forEach(job -> found.put(job.id(), job));
-            part.clear();
-            return found.size() >= enough;
-        };
-        synchronized (live) {
-            recent.all().forEach(collect);
-        }
-        if (!endPart.getAsBoolean()) {
-            replay(Optional.empty(), collect, endPart);
-        }
-        return List.copyOf(found.values());
+    public List<LedgerJob> latest(Clues clues, Predicate<LedgerJob> kind, int enough, int limit) {
+        return new Lookup(clues, kind, enough, limit).in(places(kind));
     }
 
-    /**
-     * Passes on the jobs that have ended in each part of the log, beginning with the latest part.
-     *
-     * @param within a position, to read only its part
-     * @param isEnough called after each part
-     */
-    private void replay(Optional<Long> within, Consumer<LedgerJob> visitor, BooleanSupplier isEnough) {
-        long end;
-        synchronized (live) {
-            end = completeAfter;
-        }
-        if (end <= trimmedUpTo) {
-            return;
-        }
-        List<StoredCheckpoint> starts = new ArrayList<>(host.storage().checkpoints());
-        Collections.reverse(starts);
-        for (StoredCheckpoint start : starts) {
-            if (start.position() >= within.orElse(end)) {
-                end = Math.min(end, start.position());
-                continue;
-            }
-            Optional<QueueLedger> ledger = checkpoints.download(start).flatMap(QueueCheckpoints.Download::ledger);
-            if (ledger.isPresent()) {
-                replay(ledger.get(), end, visitor);
-                if (isEnough.getAsBoolean() || within.isPresent()) {
-                    return;
-                }
-                end = start.position();
-            }
-        }
-        trimmedUpTo = host.pages().range().beginning();
-        if (trimmedUpTo == 0) {
-            replay(checkpoints.emptyLedger(), end, visitor);
-            boolean unused = isEnough.getAsBoolean();
-        }
-    }
+    private final class Lookup {
+        private final Clues clues;
+        private final Predicate<LedgerJob> kind;
+        private final int enough;
+        private final int limit;
+        private final Map<BinaryId, LedgerJob> jobs = new LinkedHashMap<>();
 
-    /** Replays one part. If its jobs fit before the recent ones they stay, so that a repeated list does not read it again. */
-    private void replay(QueueLedger ledger, long end, Consumer<LedgerJob> visitor) {
-        long start = ledger.state().position();
-        RememberedJobs later;
-        synchronized (live) {
-            later = recent;
+        Lookup(Clues clues, Predicate<LedgerJob> kind, int enough, int limit) {
+            this.clues = clues;
+            this.kind = kind;
+            this.enough = enough;
+            this.limit = limit;
         }
-        RememberedJobs all = new RememberedJobs();
-        readPages(ledger, end, visitor.andThen(all::add));
-        synchronized (live) {
-            if (later.equals(recent) && ledger.state().position() == completeAfter) {
-                later.all().forEach(all::add);
-                recent = all.isComplete() ? all : recent;
-                completeAfter = all.isComplete() ? start : completeAfter;
-            }
-        }
-    }
 
-    /** Reads up to a position, or until the log turns out to be trimmed or to have lost a frame. */
-    private void readPages(QueueLedger ledger, long end, Consumer<LedgerJob> visitor) {
-        LedgerState state = ledger.state();
-        while (state.position() < end) {
-            live.requireOpen();
-            long before = state.position();
-            HistoryPage page = host.pages().between(before, end);
-            if (page.beginning() > before) {
-                return;
+        List<LedgerJob> in(Places places) {
+            add(places.recent());
+            boolean isEnough = jobs.size() >= enough
+                    || places.log().anyMatch(places.logAfter(), places.logThrough(), part -> read(part.blocks()));
+            for (int i = places.files().size() - 1; i >= 0 && !isEnough; i--) {
+                ArchiveFile file = places.files().get(i);
+                isEnough = clues.fit(file) && read(segments.blocksOf(file).orElse(List.of()));
             }
-            long arrivedAt = host.runtime().nanoTime();
-            for (StoredFrame frame : page.frames()) {
-                if (frame.position() == state.position() + 1 && frame.position() <= end) {
-                    ledger.apply(frame.bytes(), frames.batchOf(frame.bytes(), arrivedAt)).ended().stream()
-                            .filter(EndedJobs::hasLeft)
-                            .forEach(visitor);
+            return List.copyOf(jobs.values());
+        }
+
+        /** Returns whether there are enough jobs now. */
+        private boolean read(List<JobBlock> blocks) {
+            for (int i = blocks.size() - 1; i >= 0 && jobs.size() < limit; i--) {
+                if (clues.fit(blocks.get(i))) {
+                    segments.jobsIn(blocks.get(i), clues)
+                            .ifPresent(all -> add(all.stream().filter(kind).toList()));
                 }
             }
-            if (state.position() == before) {
-                if (host.storage().isGone(before + 1)) {
-                    return;
-                }
-                throw new UnreachableException("the node does not show position " + (before + 1) + " of the queue");
+            return jobs.size() >= enough;
+        }
+
+        private void add(List<LedgerJob> oldestFirst) {
+            for (int i = oldestFirst.size() - 1; i >= 0 && jobs.size() < limit; i--) {
+                jobs.putIfAbsent(oldestFirst.get(i).id(), oldestFirst.get(i));
             }
         }
     }

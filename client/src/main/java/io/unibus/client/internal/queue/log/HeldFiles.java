@@ -18,6 +18,9 @@ public interface HeldFiles {
     /** Stores the content of a new job, and returns the id of its file. Gives up when no node has answered for the timeout. */
     String hold(JobContent content, Duration timeout);
 
+    /** Stores a file under a name, as {@link #hold(JobContent, Duration)} does. */
+    String hold(String name, JobContent content, Duration timeout);
+
     /** Stores a result or the value of a step, also through an outage, and returns the id of its file. */
     String holdResult(String name, JobContent content, SpaceWait wait);
 
@@ -29,6 +32,9 @@ public interface HeldFiles {
 
     /** Opens a file, which must have the size that its record states. */
     InputStream open(String id, long size, Duration timeout);
+
+    /** Returns one chunk of the content of a file, which must have the size that its record states. */
+    byte[] readChunk(String id, long size, int number);
 
     /** Tells the node the position from which checkpoints decide about the file. */
     void attach(String id, long position);

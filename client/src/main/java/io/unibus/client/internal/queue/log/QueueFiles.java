@@ -11,6 +11,7 @@ import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.RecordContents;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.SerialTask;
@@ -83,7 +84,11 @@ public final class QueueFiles implements LedgerObserver {
 
     /** Deletes the file of a content that no record with an effect names. Never blocks. */
     public void discard(QueueContent content) {
-        content.file().ifPresent(id -> notify(() -> host.files().delete(id.toString())));
+        content.file().ifPresent(this::discard);
+    }
+
+    void discard(BinaryId file) {
+        notify(() -> host.files().delete(file.toString()));
     }
 
     @Override
@@ -103,11 +108,11 @@ public final class QueueFiles implements LedgerObserver {
                 if (verdicts.next().kind() == RecordVerdict.Kind.FULL && record instanceof QueueRecord.OfAttempt) {
                     continue; // its worker writes it again, so no checkpoint may free its file
                 }
-                String id = fileOf(record).map(BinaryId::toString).orElse(null);
-                if (id != null
-                        && named.add(id)
-                        && counted.orElseThrow().writer().equals(self)) {
-                    notify(() -> host.files().attach(id, position));
+                for (BinaryId file : RecordContents.filesOf(record)) {
+                    String id = file.toString();
+                    if (named.add(id) && counted.orElseThrow().writer().equals(self)) {
+                        notify(() -> host.files().attach(id, position));
+                    }
                 }
             }
             if (effect.cut().isPresent()) {
@@ -115,22 +120,6 @@ public final class QueueFiles implements LedgerObserver {
                 named.addAll(effect.cut().get().manifest().files());
             }
         }
-    }
-
-    private static Optional<BinaryId> fileOf(QueueRecord record) {
-        if (record instanceof QueueRecord.Submit job) {
-            return job.content().file();
-        }
-        if (record instanceof QueueRecord.Schedule schedule) {
-            return fileOf(schedule.job());
-        }
-        if (record instanceof QueueRecord.Spawn spawn) {
-            return fileOf(spawn.child());
-        }
-        if (record instanceof QueueRecord.Step step) {
-            return step.value().file();
-        }
-        return record instanceof QueueRecord.Done done ? done.result().file() : Optional.empty();
     }
 
     /** Returns whether a new checkpoint would let the node free a file. */

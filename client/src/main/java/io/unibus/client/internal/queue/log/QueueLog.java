@@ -18,6 +18,7 @@ public record QueueLog(
         QueueWriter writer,
         FrameCache records,
         EndedJobs ended,
+        QueueArchive archive,
         QueueFiles files,
         QueueMembers members) {
     /** Returns the options and the content of a job, if the record is the one that the ledger describes. */

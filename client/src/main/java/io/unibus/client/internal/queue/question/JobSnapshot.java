@@ -41,7 +41,9 @@ public record JobSnapshot(
     }
 
     public Optional<FrameCache.SignedRecord> read(LedgerSignal signal) {
-        return await(log.records().read(signal.record())).filter(signed -> QueueLog.isSignal(job, signal, signed));
+        return await(log.records().read(signal.record()))
+                .or(() -> log.archive().recordOf(job, signal.record()))
+                .filter(signed -> QueueLog.isSignal(job, signal, signed));
     }
 
     List<LedgerSignal> heardBy(StoredQuestion question) {

@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.record;
 
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
+import io.unibus.protocol.MalformedException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -75,8 +76,25 @@ public final class QueueRecordCodec {
             begin(out, 26, undone).flag(undone.hasUndone());
         } else if (record instanceof QueueRecord.ForceCancel cancel) {
             out.number(27).id(cancel.job());
+        } else if (record instanceof QueueRecord.Archive archive) {
+            writeArchive(out.number(28), archive);
+        } else if (record instanceof QueueRecord.ShrinkArchive shrink) {
+            out.number(29).number(shrink.keptBytes());
         }
         return out.toBytes();
+    }
+
+    private static void writeArchive(BinaryOutput out, QueueRecord.Archive archive) {
+        out.number(archive.cut().position())
+                .id(archive.cut().id())
+                .number(archive.from())
+                .number(archive.through())
+                .optional(archive.jobs(), file -> file.write(out))
+                .optional(archive.values(), file -> file.write(out))
+                .list(archive.absorbed(), out::id)
+                .number(archive.jobsLostUntil())
+                .number(archive.valuesLostUntil())
+                .flag(archive.lacksSpace());
     }
 
     private static void writeTake(BinaryOutput out, QueueRecord.Take take) {
@@ -106,7 +124,8 @@ public final class QueueRecordCodec {
         job.content().write(out);
     }
 
-    static QueueRecord read(BinaryInput in) {
+    /** @throws MalformedException when the next bytes are no record */
+    public static QueueRecord read(BinaryInput in) {
         return switch (in.count()) {
             case 1 -> readJob(in);
             case 2 -> readTake(TenantLimits.NONE, in);
@@ -138,8 +157,23 @@ public final class QueueRecordCodec {
             case 25 -> new QueueRecord.OweUndo(in.id(), in.number());
             case 26 -> new QueueRecord.Undone(in.id(), in.number(), in.flag());
             case 27 -> new QueueRecord.ForceCancel(in.id());
+            case 28 -> readArchive(in);
+            case 29 -> new QueueRecord.ShrinkArchive(in.number());
             default -> throw BinaryInput.malformed("it has an unknown type");
         };
+    }
+
+    private static QueueRecord.Archive readArchive(BinaryInput in) {
+        return new QueueRecord.Archive(
+                new QueueCut(in.number(), in.id()),
+                in.number(),
+                in.number(),
+                in.optional(() -> ArchiveFile.read(in)),
+                in.optional(() -> ArchiveFile.read(in)),
+                in.list(in::id),
+                in.time(),
+                in.time(),
+                in.flag());
     }
 
     private static TenantLimits readTenantLimits(BinaryInput in) {

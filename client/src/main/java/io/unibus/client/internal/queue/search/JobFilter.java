@@ -1,30 +1,59 @@
 package io.unibus.client.internal.queue.search;
 
 import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.queue.archive.Clues;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQuery;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** Tests jobs against a query, except for their phases, which depend on the clock. Immutable. */
-final class JobFilter {
+public final class JobFilter {
+    private static final Map<JobPhase, LedgerJob.Status> ENDS = Map.of(
+            JobPhase.DONE, LedgerJob.Status.DONE,
+            JobPhase.FAILED, LedgerJob.Status.FAILED,
+            JobPhase.CANCELLED, LedgerJob.Status.CANCELLED);
+
     private final JobQuery query;
-    private final Optional<JobPlace> after;
+    final Clues clues;
 
     /** The earliest and the latest time of a job that can match. */
     final long earliest;
 
-    final long latest;
+    private final long latest;
 
     JobFilter(JobQuery query) {
         this.query = query;
-        this.after = query.after().map(JobPlace::parse);
         this.earliest = query.since().map(JobFilter::millisOf).orElse(0L);
         this.latest = Math.min(
                 query.until().map(time -> millisOf(time) - 1).orElse(Long.MAX_VALUE),
-                after.map(JobPlace::time).orElse(Long.MAX_VALUE));
+                query.after().map(JobPlace::parse).map(JobPlace::time).orElse(Long.MAX_VALUE));
+        this.clues = cluesOf(query).ended(earliest, latest);
+    }
+
+    /** Returns the clues of a query, apart from its times. */
+    public static Clues cluesOf(JobQuery query) {
+        Clues clues = Clues.ANY.states(endsOf(query));
+        clues = query.service().map(clues::service).orElse(clues);
+        clues = query.key().map(clues::key).orElse(clues);
+        clues = query.tenant().map(clues::tenant).orElse(clues);
+        for (Map.Entry<String, String> tag : query.tags().entrySet()) {
+            clues = clues.tag(tag.getKey(), tag.getValue());
+        }
+        return query.error().isPresent() ? clues.anyError() : clues;
+    }
+
+    private static List<LedgerJob.Status> endsOf(JobQuery query) {
+        return query.phases().stream().flatMap(phase -> Stream.ofNullable(ENDS.get(phase))).toList();
+    }
+
+    boolean wantsEnded() {
+        return !endsOf(query).isEmpty();
     }
 
     private static long millisOf(Instant time) {
@@ -43,8 +72,7 @@ final class JobFilter {
                 && query.key().map(key -> key.equals(terms.givenKey())).orElse(true)
                 && query.tenant().map(terms.team().tenant()::equals).orElse(true)
                 && terms.team().tags().entrySet().containsAll(query.tags().entrySet())
-                && query.error().map(text -> hasError(job, text)).orElse(true)
-                && after.map(place -> JobPlace.of(job).compareTo(place) > 0).orElse(true);
+                && query.error().map(text -> hasError(job, text)).orElse(true);
     }
 
     private static boolean hasError(LedgerJob job, String text) {

@@ -7,12 +7,12 @@ import io.unibus.client.internal.inspect.JobStory;
 import io.unibus.client.internal.inspect.StoryFeed;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
-import io.unibus.client.internal.queue.ledger.QueueSpace;
 import io.unibus.client.internal.queue.log.CachedBatches;
 import io.unibus.client.internal.queue.log.QueueCheckpoints;
 import io.unibus.client.internal.queue.log.QueueFrameOpener;
 import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.log.RecordFetcher;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.job.JobDetails;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
@@ -25,12 +25,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Follows the ends of jobs with a ledger of its own, which skips no frame and waits for its listener. It keeps the records of open
- * jobs in memory, since a node may drop those of a long job as soon as that ends.
+ * Follows the ends of jobs with a ledger of its own, which skips no frame and waits for its listener. The archive has the records that a
+ * node drops when a long job ends.
  */
 final class EndedFeed implements StoryFeed {
-    private static final int KEPT_BYTES =
-            (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
+    private static final int KEPT_BYTES = 12 << 20;
 
     /** The answers in a row with a shorter log after which it counts as restored, and not the node as late. */
     private static final int MAX_LATE_ANSWERS = 50;
@@ -44,7 +43,6 @@ final class EndedFeed implements StoryFeed {
         /** The jobs of the last frame that the listener has yet to get. */
         final ArrayDeque<LedgerJob> untold = new ArrayDeque<>();
 
-        boolean hasPrefetched;
 
         /** True if it began at a checkpoint, and no dispute was reported yet. */
         boolean mayBeDisputed;
@@ -245,22 +243,5 @@ final class EndedFeed implements StoryFeed {
             cursor = cursor.withUntold(replay.untold.size());
             story.ifPresent(told -> listener.ended(told, cursor()));
         }
-    }
-
-    @Override
-    public void prefetch() {
-        current.filter(replay -> !replay.hasPrefetched).ifPresent(replay -> {
-            QueueSpace space = replay.ledger.state().space();
-            List<Long> lacking = new ArrayList<>();
-            long bytes = 0;
-            for (long position : space.positions()) {
-                bytes += space.chargeOf(position);
-                if (bytes <= KEPT_BYTES && !replay.cached.contains(position)) {
-                    lacking.add(position);
-                }
-            }
-            replay.fetcher.fetch(lacking, (position, batch) -> {});
-            replay.hasPrefetched = true;
-        });
     }
 }

@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.story;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.inspect.JobStory;
 import io.unibus.client.internal.inspect.StoryEvent;
 import io.unibus.client.internal.inspect.StoryValue;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
@@ -11,6 +12,7 @@ import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueMembers;
+import io.unibus.client.internal.queue.log.RecordFetcher;
 import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -24,12 +26,14 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** The records of one job that the log still has. Each is checked against its signature, so a false checkpoint can invent none. */
+/** The records of one job that the log or the archive has. Those of the log are checked against their signatures, so a false checkpoint can invent none. */
 final class JobRecords {
     /** The bytes of values in one story beyond which only the beginnings of further ones are kept. */
     private static final int MAX_STORY_BYTES = 16 << 20;
@@ -43,6 +47,7 @@ final class JobRecords {
     private final Map<RecordRef, QueueContent> bookkeeping = new HashMap<>();
     private final Map<RecordRef, FrameCache.SignedRecord> signals = new HashMap<>();
     private long storyBytes;
+    private Optional<Endpoint> archivedBy = Optional.empty();
 
     private JobRecords(QueueLog log, int valueBytes) {
         this.log = log;
@@ -52,11 +57,18 @@ final class JobRecords {
     static JobRecords fetch(QueueLog log, RecordFetcher fetcher, JobOutline outline, int valueBytes) {
         JobRecords records = new JobRecords(log, valueBytes);
         var checks = checksOf(outline);
-        fetcher.read(
-                checks.keySet(),
-                (record, signed) -> Objects.requireNonNull(checks.get(record))
-                        .apply(signed)
-                        .ifPresent(content -> records.add(record, signed, content)));
+        BiConsumer<RecordRef, FrameCache.SignedRecord> add = (record, signed) -> Objects.requireNonNull(checks.get(record))
+                .apply(signed)
+                .ifPresent(content -> records.add(record, signed, content));
+        fetcher.read(checks.keySet(), add);
+        List<RecordRef> lacking =
+                checks.keySet().stream().filter(record -> !records.has(record)).toList();
+        log.archive().copiesOf(outline.job(), lacking).ifPresent(copies -> {
+            records.archivedBy = Optional.of(copies.author());
+            for (RecordRef record : lacking) {
+                Optional.ofNullable(copies.records().get(record.id())).ifPresent(copy -> add.accept(record, copy));
+            }
+        });
         return records;
     }
 
@@ -146,6 +158,11 @@ final class JobRecords {
         } catch (MalformedException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the member that vouches for the records which only the archive has. */
+    Optional<JobStory.Archiver> archivedBy() {
+        return archivedBy.map(member -> new JobStory.Archiver(member, log.members().nameOf(member)));
     }
 
     QueueMembers members() {

@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class StepValues {
     private StepValues() {}
 
-    /** Returns empty if the job has no such step, or has ended and the log has dropped it. */
+    /** Returns empty if the job has no such step, or has ended and the queue has dropped it. */
     public static Optional<JobContent> fetch(QueueLog log, BinaryId job, String name) {
         return JobSnapshot.find(log, job)
                 .or(() -> findEnded(log, job))
@@ -29,7 +29,7 @@ public final class StepValues {
     }
 
     private static Optional<JobSnapshot> findEnded(QueueLog log, BinaryId id) {
-        Optional<LedgerJob> ended = log.ended().findInLog(id);
+        Optional<LedgerJob> ended = log.ended().findWhole(id);
         synchronized (log.live()) {
             return ended.map(job -> JobSnapshot.of(log, log.live().state(), job));
         }
@@ -38,6 +38,7 @@ public final class StepValues {
     private static Optional<QueueContent> read(JobSnapshot seen, LedgerJob.Step step) {
         BinaryId job = seen.job().id();
         Optional<QueueContent> found = seen.await(seen.log().records().read(step.value()))
+                .or(() -> seen.log().archive().recordOf(seen.job(), step.value()))
                 .flatMap(signed -> QueueLog.valueOf(seen.job(), step.name(), signed));
         if (found.isEmpty() && JobSnapshot.find(seen.log(), job).isPresent()) {
             throw new CallException(

@@ -47,7 +47,7 @@ final class StoryBuilder {
         if (!outline.isOpen()) {
             events.add(builder.end());
         }
-        return new JobStory(outline.details(), events);
+        return new JobStory(outline.details(), events, records.archivedBy());
     }
 
     private void addRecorded() {

@@ -101,6 +101,7 @@ final class ResultSpace {
             throw upload.attempt.space.refuse(refusal.code(), "the result cannot be stored. " + refusal.detail());
         }
         if (!offer.dropsOldResults() || !dropOldest()) {
+            var unused = outlook.after(refusal, upload.attempt.job.id()); // a result waits whatever the prospect is
             upload.awaitSpace(
                     "its result", refusal, "delete files that `unibus file list --all` shows, or raise the limit");
         }

@@ -39,7 +39,7 @@ final class SpaceOutlook {
         this.live = log.live();
     }
 
-    /** Judges the refusal of a job's file. It may ask a node. */
+    /** Judges the refusal of a job's file, and lets the archive give way if only that helps. It may ask a node. */
     Prospect after(ProblemException refusal, BinaryId job) {
         Survey survey;
         try {
@@ -49,7 +49,7 @@ final class SpaceOutlook {
             ClientLog.debug("the files of the queue are not listed: {0}", e.getMessage());
             return Prospect.POSSIBLE;
         }
-        if (survey.hasEnded()) {
+        if (survey.hasEnded() || log.archive().giveWay(refusal)) {
             return Prospect.CERTAIN;
         }
         boolean mayEnd = survey.hasUploads()

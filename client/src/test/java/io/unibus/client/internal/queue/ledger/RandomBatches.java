@@ -1,9 +1,11 @@
 package io.unibus.client.internal.queue.ledger;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.record.ArchiveFile;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.StartLimit;
 import io.unibus.client.internal.queue.record.TeamTerms;
@@ -88,7 +90,7 @@ final class RandomBatches {
         if (job.isUndoing() && oneIn(2)) {
             return new QueueRecord.Undone(job.id(), job.token(), !oneIn(4));
         }
-        return switch (random.nextInt(12)) {
+        return switch (random.nextInt(13)) {
             case 0 -> new QueueRecord.RunNow(job.id());
             case 1 -> new QueueRecord.AcceptPath(job.id());
             case 2 -> new QueueRecord.ForceCancel(job.id());
@@ -96,8 +98,30 @@ final class RandomBatches {
             case 4 -> new QueueRecord.Fail(job.id(), job.token(), "failed", "", false, due(), true);
             case 5 -> new QueueRecord.Undone(job.id(), job.token(), true);
             case 6, 7 -> submit("");
+            case 8 -> oneIn(10) ? new QueueRecord.ShrinkArchive(random.nextInt(32 << 20)) : archive();
             default -> new QueueRecord.OweUndo(job.id(), job.token());
         };
+    }
+
+    private QueueRecord archive() {
+        LedgerArchive archive = log.state().archive();
+        QueueCut cut = log.state().lastCut();
+        return new QueueRecord.Archive(
+                cut,
+                oneIn(5) ? 0 : archive.through(),
+                cut.position(),
+                archiveFile(),
+                archiveFile(),
+                archive.files().map(ArchiveFile::id).filter(any -> oneIn(4)).limit(8).toList(),
+                oneIn(10) ? log.now : 0,
+                oneIn(10) ? log.now : 0,
+                oneIn(10));
+    }
+
+    private Optional<ArchiveFile> archiveFile() {
+        return oneIn(4)
+                ? Optional.empty()
+                : Optional.of(new ArchiveFile(new BinaryId(random.nextLong(), 2), random.nextInt(8 << 20), 0, log.now));
     }
 
     private QueueRecord.Submit ifBusy(IfBusy choice) {

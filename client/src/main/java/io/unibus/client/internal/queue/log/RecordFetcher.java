@@ -1,10 +1,7 @@
-package io.unibus.client.internal.queue.story;
+package io.unibus.client.internal.queue.log;
 
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.RecordRef;
-import io.unibus.client.internal.queue.log.FrameCache;
-import io.unibus.client.internal.queue.log.QueueFrameOpener;
-import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,10 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.LongFunction;
 
 /** Reads many records with few requests, and holds only the frames of one request at a time. */
-final class RecordFetcher {
+public final class RecordFetcher {
     private static final int FRAMES_PER_REQUEST = 16;
 
     private final QueueHost host;
@@ -29,7 +27,7 @@ final class RecordFetcher {
     /** The positions that the node lacks. The jobs of one batch would each ask for its frame. */
     private final Set<Long> gone = new HashSet<>(Set.of(0L));
 
-    RecordFetcher(
+    public RecordFetcher(
             QueueHost host,
             QueueFrameOpener frames,
             LongFunction<Optional<QueueBatch>> cache,
@@ -41,11 +39,18 @@ final class RecordFetcher {
     }
 
     /** Passes on those of the records that still exist, in any order. */
-    void read(Collection<RecordRef> records, BiConsumer<RecordRef, FrameCache.SignedRecord> visitor) {
+    public void read(Collection<RecordRef> records, BiConsumer<RecordRef, FrameCache.SignedRecord> visitor) {
+        read(records, (batch, wanted) -> FrameCache.SignedRecord.find(batch, wanted, frames.members()), visitor);
+    }
+
+    <T> void read(
+            Collection<RecordRef> records,
+            BiFunction<QueueBatch, RecordRef, Optional<T>> finder,
+            BiConsumer<RecordRef, T> visitor) {
         Map<Long, List<RecordRef>> lacking = new TreeMap<>();
         for (RecordRef record : records) {
-            Optional<FrameCache.SignedRecord> found =
-                    cache.apply(record.position()).flatMap(batch -> find(batch, record));
+            Optional<T> found =
+                    cache.apply(record.position()).flatMap(batch -> finder.apply(batch, record));
             if (found.isPresent()) {
                 visitor.accept(record, found.get());
             } else if (!gone.contains(record.position())) {
@@ -55,13 +60,13 @@ final class RecordFetcher {
         }
         fetch(List.copyOf(lacking.keySet()), (position, batch) -> {
             for (RecordRef record : lacking.getOrDefault(position, List.of())) {
-                find(batch, record).ifPresent(signed -> visitor.accept(record, signed));
+                finder.apply(batch, record).ifPresent(signed -> visitor.accept(record, signed));
             }
         });
     }
 
     /** Fetches the frames at ascending positions. */
-    void fetch(List<Long> positions, BiConsumer<Long, QueueBatch> visitor) {
+    public void fetch(List<Long> positions, BiConsumer<Long, QueueBatch> visitor) {
         for (int from = 0; from < positions.size(); from += FRAMES_PER_REQUEST) {
             List<Long> asked = positions.subList(from, Math.min(positions.size(), from + FRAMES_PER_REQUEST));
             Set<Long> absent = new HashSet<>(asked);
@@ -74,9 +79,5 @@ final class RecordFetcher {
             }
             gone.addAll(absent);
         }
-    }
-
-    private Optional<FrameCache.SignedRecord> find(QueueBatch batch, RecordRef wanted) {
-        return FrameCache.SignedRecord.find(batch, wanted, frames.members());
     }
 }

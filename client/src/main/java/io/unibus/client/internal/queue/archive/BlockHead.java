@@ -1,0 +1,43 @@
+package io.unibus.client.internal.queue.archive;
+
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
+import java.nio.ByteBuffer;
+
+/**
+ * What a file's head says of one block.
+ *
+ * @param clues ascending, and not copied
+ */
+@SuppressWarnings("ArrayRecordComponent")
+record BlockHead(long firstEnd, long lastEnd, int rawBytes, int packedBytes, int[] clues) {
+    /** More than the largest job needs with its records. */
+    static final int MAX_BYTES = 128 << 20;
+
+    static final int CLUE_BYTES = 3;
+
+    static BlockHead read(BinaryInput in) {
+        return new BlockHead(in.time(), in.time(), in.count(MAX_BYTES), in.count(MAX_BYTES), cluesIn(in.bytes()));
+    }
+
+    private static int[] cluesIn(byte[] bytes) {
+        int[] clues = new int[bytes.length / CLUE_BYTES];
+        for (int i = 0; i < clues.length * CLUE_BYTES; i++) {
+            clues[i / CLUE_BYTES] = (clues[i / CLUE_BYTES] << Byte.SIZE) | (bytes[i] & 0xff);
+        }
+        return clues;
+    }
+
+    void write(BinaryOutput out) {
+        ByteBuffer bytes = ByteBuffer.allocate(clues.length * CLUE_BYTES);
+        for (int clue : clues) {
+            bytes.put((byte) (clue >>> Short.SIZE)).putShort((short) clue);
+        }
+        out.number(firstEnd).number(lastEnd).number(rawBytes).number(packedBytes).bytes(bytes.array());
+    }
+
+    /** Returns about the memory that it takes. */
+    long weight() {
+        return 128 + (long) Integer.BYTES * clues.length;
+    }
+}
