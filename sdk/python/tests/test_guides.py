@@ -142,6 +142,20 @@ class GuidesTest(BusTest):
         self.assertEqual((await (await room.submit("answer", "Bye", group="conversation-7")).result()).text, "OK")
 
     @asynchronous
+    async def test_search_pause_and_tenants(self) -> None:
+        room, _ = await self.shared_room(queue=True)
+        guide = Guide("jobs.md", room=room)
+        self.assertEqual(await guide.run("tags="), "shout 4711")
+        self.assertEqual(await guide.run("search.loss"), "")
+        await guide.run("run_now")
+        self.assertEqual((await guide.variables["job"].info()).phase, "waiting")
+        guide = Guide("job-tenants.md", room=room, send=AsyncMock(return_value="sent"), text="draft")
+        for example in "tenant=", "tenant_rate=", "debounce=", "debounce=":
+            await guide.run(example)
+        self.assertEqual([await guide.run("if_busy="), await guide.run("if_busy=")], ["False", "True"])
+        self.assertEqual([(await (await room.job(job.id)).result()).text async for job in room.search_jobs(tenant="acme")], ["sent"])
+
+    @asynchronous
     async def test_retries(self) -> None:
         room, _ = await self.shared_room(queue=True)
         guide = Guide("job-retries.md", room=room, bank_is_busy=AsyncMock(side_effect=[True, False]))

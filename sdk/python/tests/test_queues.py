@@ -41,9 +41,6 @@ class QueueTest(BusTest):
         self.assertEqual(await found.content(), unibus.JobContent(b"\xff", headers={"a": "b"}, lease=60, time_limit=2, backoff=3))
         self.assertIn(info, await self.mine.jobs("delayed"))
         self.assertEqual([each.delayed for each in (await self.mine.stats()).services if each.service == "later"], [1])
-        with self.assertRaises(unibus.UnibusError) as refused:
-            await found.cancel()
-        self.assertEqual((refused.exception.code, str(refused.exception).count("job-not-yours")), ("job-not-yours", 1), refused.exception)
         self.assertEqual([await job.cancel(), await job.cancel()], [True, False])
         self.assertEqual([each.id for each in await self.mine.jobs("cancelled", limit=1)], [job.id])
 

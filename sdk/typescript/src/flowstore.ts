@@ -59,7 +59,7 @@ export function flowStoreOf(request: Request, emit: FlowStore['emit'], { content
     emit,
     spawn: async (name, requests) => (requests.length === 0 ? { value: [] } : await submitting(requests, () => spawn(name, requests))),
     async join(name, children, options) {
-      let listed = 0;
+      let listed: number = 0;
       for (; children.length - listed > NAMES_AT_ONCE; listed += NAMES_AT_ONCE) {
         await request('children.join', { name, children: children.slice(listed, listed + NAMES_AT_ONCE), listed, more: true });
       }

@@ -4,7 +4,7 @@ import type { Abortable } from './types.js';
 import { deferred, onAbort, within } from './waiting.js';
 import type { Fields } from './wire.js';
 
-export const READ_METHODS = /^(page|present|conversations\.turns|jobs\.(wait|content|stats|step)|\w+\.(get|list))$/;
+export const READ_METHODS = /^(page|present|conversations\.turns|jobs\.(wait|content|search|stats|step)|\w+\.(get|list))$/;
 
 type Params = Abortable & Fields;
 

@@ -1,5 +1,6 @@
 // Copies the arguments of a write that is encoded only later, since its caller may change them at once.
 import { Buffer } from 'node:buffer';
+import { isRecord } from './labels.js';
 import type { JobRequest } from './types.js';
 import { isObject, isTypedBody } from './wire.js';
 
@@ -17,6 +18,7 @@ export function snapshotJob<J extends Partial<JobRequest>>(job: J, copy?: (bytes
   if (snapshot.body) snapshot.body = snapshotBody(snapshot.body, copy);
   if (snapshot.at instanceof Date) snapshot.at = new Date(snapshot.at);
   if (isObject(snapshot.headers) && !Array.isArray(snapshot.headers)) snapshot.headers = { ...snapshot.headers };
+  if (isRecord(snapshot.tags)) snapshot.tags = { ...snapshot.tags };
   return snapshot;
 }
 

@@ -178,6 +178,10 @@ export interface OfferOptions extends Abortable {
 export interface WorkOptions extends OfferOptions {
   /** Limits the jobs that all workers of a queue together start within a period. Give each worker the same limit. */
   rateLimit?: RateLimit | undefined;
+  /** Limits the jobs of one tenant that all workers together run at once. Give each worker the same limit. */
+  tenantConcurrency?: number | undefined;
+  /** Is a `rateLimit` for each tenant. */
+  tenantRate?: RateLimit | undefined;
   /** Lets a large result that finds no space displace the oldest ones of this member and service. By default, its job waits. */
   dropOldResults?: boolean | undefined;
   /**
@@ -196,8 +200,14 @@ export interface RateLimit {
   periodMs: number;
 }
 
+/** A tenant, or the value of a tag. A number must be an integer. It is stored as text, so `7` and `'7'` are the same. */
+export type JobLabel = string | number | bigint;
+
+/** What a submission does if its group has an open job: queue behind it, give that job, or take its place if it has not started. */
+export type IfBusy = 'wait' | 'skip' | 'replace';
+
 export interface SubmitOptions extends Abortable {
-  /** Makes submitting repeatable: the same key gives the same job. */
+  /** Makes submitting repeatable: the same key gives the same job. The members who manage a service share their keys. */
   key?: string | undefined;
   /** Makes a new job if the job of this `key` is done, and the queue no longer has its result. */
   rerunExpired?: boolean | undefined;
@@ -220,6 +230,16 @@ export interface SubmitOptions extends Abortable {
   inlineLimit?: number | undefined;
   /** Texts for the handler, such as `traceparent`. */
   headers?: Readonly<Record<string, string>> | undefined;
+  /** The customer for whom the job runs. Tenants take fair turns, and `work` can limit each one. */
+  tenant?: JobLabel | undefined;
+  /** Up to 16 values by which `searchJobs` finds the job. */
+  tags?: Readonly<Record<string, JobLabel>> | undefined;
+  /** Is `wait` by default. The others need a `group`, and no `key`. */
+  ifBusy?: IfBusy | undefined;
+  /** Replaces the job of the `group` that has not started, and waits for this long. So only the last of a burst runs. */
+  debounceMs?: number | undefined;
+  /** How long replacements may put off the first job of a burst; ten times `debounceMs` by default. */
+  maxDelayMs?: number | undefined;
 }
 
 /** One job for `submitAll`. */
@@ -229,7 +249,9 @@ export interface JobRequest extends Omit<SubmitOptions, 'signal'> {
 }
 
 /** The times of a schedule, and the job that each tick makes. */
-export interface ScheduleRequest extends Omit<JobRequest, 'key' | 'delayMs' | 'at'> {
+export interface ScheduleRequest extends Omit<JobRequest, 'key' | 'delayMs' | 'at' | 'ifBusy' | 'debounceMs' | 'maxDelayMs'> {
+  /** With `skip`, a tick makes no job while that of an earlier one is open. */
+  ifBusy?: 'wait' | 'skip' | undefined;
   /** Five fields as in a crontab, or six with the seconds first. */
   cron: string;
   /** A time zone such as `Europe/Berlin`; UTC by default. */
@@ -247,8 +269,8 @@ export interface JobListOptions extends Abortable {
   limit?: number | undefined;
 }
 
-/** One job for `spawnAll`. Its priority is added to that of its parent, plus 1. */
-export type ChildRequest = Omit<JobRequest, 'key'>;
+/** One job for `spawnAll`. Its priority is added to that of its parent, plus 1. It inherits tenant and tags, unless it has its own. */
+export type ChildRequest = Omit<JobRequest, 'key' | 'ifBusy' | 'debounceMs' | 'maxDelayMs'>;
 
 /** A job that a handler has spawned. */
 export interface ChildJob {
@@ -261,6 +283,15 @@ export interface ChildInfo extends ChildJob {
   readonly phase: JobPhase;
   /** The code of a child that has failed or was cancelled. */
   readonly error?: string;
+}
+
+/** How far all children of a job are. */
+export interface ChildCounts {
+  readonly open: number;
+  readonly done: number;
+  /** Includes those that were cancelled. */
+  readonly failed: number;
+  readonly total: number;
 }
 
 export interface SignalInfo {
@@ -362,6 +393,28 @@ export interface QueueStats {
   readonly services: readonly ServiceStats[];
   /** The share of the space that is used. At 1 and above, the queue refuses new jobs as `queue-full`. */
   readonly fullness: number;
+  readonly retention: QueueRetention;
+  /** What an old queue lacks until `Room.upgradeRules`. */
+  readonly upgradeAdvice?: string;
+}
+
+/** How well a queue keeps its ended jobs and their keys. A fullness of 1 means that the space for them is used up. */
+export interface QueueRetention {
+  readonly archiveFullness: number;
+  readonly keyFullness: number;
+  /** Jobs that ended up to this time may be gone, although they are younger than the queue's age. */
+  readonly jobsLostUntil?: Date;
+  /** Jobs that ended up to this time may lack their large contents, steps and results. */
+  readonly valuesLostUntil?: Date;
+  /** What runs short or was lost, each with the command that cures it. */
+  readonly warnings: readonly string[];
+}
+
+/** Who has paused a service, and when. */
+export interface ServicePause {
+  readonly member: string;
+  readonly memberName?: string;
+  readonly since: Date;
 }
 
 export interface ServiceStats {
@@ -377,6 +430,7 @@ export interface ServiceStats {
   readonly oldestWaitingAt?: Date;
   /** How many of the waiting and delayed jobs are stuck, since their replays diverge. */
   readonly stuck: number;
+  readonly pause?: ServicePause;
 }
 
 export interface JobResult extends Content {

@@ -16,6 +16,8 @@ const LONGEST_KEEP_MS = 3650 * 86_400_000;
 /** What `Infinity` stands for in these options. JSON would turn it into null, and the default would then drop work or data early. */
 const LARGEST: Readonly<Fields> = { attempts: 1000, keepMs: LONGEST_KEEP_MS, maxAgeMs: LONGEST_KEEP_MS };
 
+const TIME_NAME = /^(tick|since)$|_(at|until)$/;
+
 const utf8 = new TextEncoder();
 const snakeCase = cached((name) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`));
 const camelCase = cached((name) => name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase()));
@@ -77,8 +79,8 @@ export function decode<T>(fields: Fields): T {
 
 function decodeField(name: string, value: unknown): unknown {
   if (Array.isArray(value)) return value.map((element) => decodeField(name, element));
-  if (typeof value === 'string' && name.endsWith('_at')) return new Date(value);
-  if (!isObject(value) || name === 'headers') return value;
+  if (typeof value === 'string' && TIME_NAME.test(name)) return new Date(value);
+  if (!isObject(value) || name === 'headers' || name === 'tags') return value;
   return name === 'error' ? decodeError(value as unknown as WireError) : decode(value);
 }
 

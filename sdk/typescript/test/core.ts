@@ -3,6 +3,7 @@ import './messages.js';
 import './calls.js';
 import './rooms.js';
 import './queues.js';
+import './teams.js';
 import './step-errors.js';
 import './stored-errors.js';
 import './step-values.js';

@@ -63,6 +63,17 @@ test('the guides to jobs', async () => {
   await until(async () => (await room.job(id)).steps?.includes('cool-off') === true);
 });
 
+test('the guides to searches, pauses and tenants', async () => {
+  const room = await alice.createRoom('guide.tenants', { queue: true, history: SMALL });
+
+  assert.equal(await run('jobs.md', 'searchJobs', { room }), 'shout 4711');
+  await run('jobs.md', 'runNow', { room });
+  assert.equal((await room.jobs({ phases: ['waiting'] })).length, 2);
+  for (const example of ['tenant:', 'tenantRate:', 'debounceMs:']) await run('job-tenants.md', example, { room, send() {}, text: 'draft' });
+  assert.deepEqual([await run('job-tenants.md', 'ifBusy:', { room }), await run('job-tenants.md', 'ifBusy:', { room })], ['false', 'true']);
+  await until(async () => (await room.jobs({ phases: ['done'] }))[0]?.tenant === 'acme');
+});
+
 test('the guides to flows, output and values', async () => {
   const room = await alice.createRoom('guide.flows', { queue: true, history: SMALL });
 

@@ -6,6 +6,7 @@ from ._bus import Bus, Connecting, connect
 from ._chunks import Chunks
 from ._conversations import Conversation, ConversationInfo, ToolCallInfo, TurnInfo
 from ._data import (
+    ChildCounts,
     ChildInfo,
     ChildJob,
     Content,
@@ -13,12 +14,14 @@ from ._data import (
     FailedAttempt,
     FileNotice,
     FileReference,
+    IfBusy,
     Instance,
     Invitation,
     InvitationString,
     JobAnswer,
     JobContent,
     JobInfo,
+    JobLabel,
     JobPayload,
     JobPhase,
     JobQuestion,
@@ -32,12 +35,14 @@ from ._data import (
     Page,
     Payload,
     PresenceEvent,
+    QueueRetention,
     QueueStats,
     Receipt,
     Reply,
     Retention,
     RoomInfo,
     ServiceInfo,
+    ServicePause,
     ServiceStats,
     SharedValue,
     SignalInfo,
@@ -49,6 +54,7 @@ from ._data import (
 from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError, ValueChangedError
 from ._files import Files
 from ._hooks import Hook, Operation
+from ._job_search import JobSearch
 from ._jobs import BulkSubmitError, Job
 from ._room import Room
 from ._room_values import RoomValues
@@ -62,6 +68,7 @@ __all__ = [
     "Call",
     "CallError",
     "CallHandler",
+    "ChildCounts",
     "ChildInfo",
     "ChildJob",
     "Chunks",
@@ -76,6 +83,7 @@ __all__ = [
     "Files",
     "GatewayError",
     "Hook",
+    "IfBusy",
     "IncomingCall",
     "IncomingJob",
     "Instance",
@@ -86,12 +94,14 @@ __all__ = [
     "JobContent",
     "JobHandler",
     "JobInfo",
+    "JobLabel",
     "JobPayload",
     "JobPhase",
     "JobQuestion",
     "JobRequest",
     "JobResult",
     "JobSchedule",
+    "JobSearch",
     "JobSignal",
     "JobSleep",
     "Member",
@@ -102,6 +112,7 @@ __all__ = [
     "Payload",
     "PermanentError",
     "PresenceEvent",
+    "QueueRetention",
     "QueueStats",
     "Receipt",
     "Reply",
@@ -113,6 +124,7 @@ __all__ = [
     "RoomValues",
     "Service",
     "ServiceInfo",
+    "ServicePause",
     "ServiceStats",
     "SharedValue",
     "SignalInfo",

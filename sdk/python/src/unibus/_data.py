@@ -10,6 +10,7 @@ from collections.abc import AsyncIterator, Mapping
 from dataclasses import KW_ONLY, dataclass, field, fields
 from datetime import datetime
 from typing import TYPE_CHECKING, Any, Literal, SupportsIndex, TypeVar, overload
+from uuid import UUID
 
 from . import _typed
 from ._chunks import Chunks, ChunkSource
@@ -21,6 +22,12 @@ Role = Literal["owner", "member"]
 
 JobPhase = Literal["waiting", "delayed", "running", "done", "failed", "cancelled"]
 """The state of a job in a queue. A ``delayed`` job waits for its delay, a backoff, a sleep, or what `JobInfo.waits_for` says."""
+
+IfBusy = Literal["wait", "skip", "replace"]
+"""What a submission does if its group has an open job: queue behind it, return it, or take its place if it has not started."""
+
+JobLabel = str | int | UUID
+"""A tenant, or the value of a tag. It is stored as text, so ``7`` and ``"7"`` are the same."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -327,6 +334,11 @@ class JobRequest:
     headers: Mapping[str, str] | None = field(default=None, hash=False, repr=False)
     inline_limit: int | None = None
     rerun_expired: bool = False
+    tenant: JobLabel | None = None
+    tags: Mapping[str, JobLabel] | None = field(default=None, hash=False)
+    if_busy: IfBusy | None = None
+    debounce: float | None = None
+    max_delay: float | None = None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -353,6 +365,16 @@ class ChildInfo(ChildJob):
 
     phase: JobPhase
     error: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ChildCounts:
+    """How far all children of a job are. `failed` includes those that were cancelled."""
+
+    open: int = 0
+    done: int = 0
+    failed: int = 0
+    total: int = 0
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -439,7 +461,7 @@ class JobInfo:
     due_at: datetime | None = None
     ended_at: datetime | None = None
     cancelling: bool = False
-    """True if the job was cancelled, and its handler has not stopped yet."""
+    """True if the job was cancelled, and has not stopped or undone its steps yet."""
     progress: str | None = None
     steps: tuple[str, ...] = ()
     """The names of the stored steps and sleeps."""
@@ -447,12 +469,25 @@ class JobInfo:
     parent: str | None = None
     """The id of the job that has spawned this one."""
     children: tuple[ChildInfo, ...] = ()
+    """Up to 1,000 children. Of more, the failed ones get a place first, and then the open ones."""
     signals: tuple[SignalInfo, ...] = ()
     waits_for: Literal["signal", "children", "space"] | None = None
     """What a delayed job waits for. Its `due_at` is then the time-out, if the wait has one."""
     awaited_signal: str | None = None
     stuck: str | None = None
     """Why its last replay has diverged. Such a job uses up no attempts, and goes on once its handler fits its past."""
+    tenant: str | None = None
+    tags: Mapping[str, str] = field(default_factory=dict, hash=False)
+    tick: datetime | None = None
+    """The time for which a schedule has made this job."""
+    cancelled_by: str | None = None
+    """The endpoint of the member who has cancelled it."""
+    cancelled_by_name: str | None = None
+    replaced_by: str | None = None
+    """The id of the job that has taken its place."""
+    undo: Literal["undoing", "undone", "failed"] | None = None
+    """How far the undos of its steps are, once they have begun."""
+    child_counts: ChildCounts = ChildCounts()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False, repr=False)
@@ -487,6 +522,15 @@ class JobSchedule:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class ServicePause:
+    """Who has paused a service, and when."""
+
+    member: str
+    member_name: str | None
+    since: datetime
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class ServiceStats:
     """The counts of one service's jobs. `failed` counts those that the queue still has."""
 
@@ -501,6 +545,21 @@ class ServiceStats:
     oldest_waiting_at: datetime | None
     stuck: int = 0
     """How many of the waiting and delayed jobs are stuck, since their replays diverge."""
+    pause: ServicePause | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class QueueRetention:
+    """How well a queue keeps its ended jobs and their keys. A fullness of 1 means that the space for them is used up."""
+
+    archive_fullness: float = 0.0
+    key_fullness: float = 0.0
+    jobs_lost_until: datetime | None = None
+    """Jobs that ended up to this time may be gone, although they are younger than the queue's age."""
+    values_lost_until: datetime | None = None
+    """Jobs that ended up to this time may lack their large contents, steps and results."""
+    warnings: tuple[str, ...] = ()
+    """What runs short or was lost, each with the command that cures it."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -509,6 +568,9 @@ class QueueStats:
 
     services: tuple[ServiceStats, ...]
     fullness: float
+    retention: QueueRetention = QueueRetention()
+    upgrade_advice: str | None = None
+    """What an old queue lacks until `Room.upgrade_rules`."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -28,6 +28,9 @@ def incoming_job(gateway: Gateway, exchange: Exchange, host: RunHost, flows: Gat
         submitter=wire["submitter"],
         submitter_name=wire.get("submitter_name"),
         headers=wire.get("headers", {}),
+        tenant=wire.get("tenant"),
+        tags=wire.get("tags", {}),
+        tick=_wire.optional_time(wire.get("tick")),
     )
     run = StepRun(job.service, label_of(job), host, owner=current_slot.get())
     attach(job, _GatewayAttempt(gateway, exchange, flows, run))

@@ -10,7 +10,7 @@ from . import _wire
 from ._errors import GatewayError, error_of
 from ._wire import Json
 
-_READS = frozenset({"page", "present", "jobs.wait", "jobs.content", "jobs.stats", "jobs.step", "conversations.turns"})
+_READS = frozenset({"page", "present", "jobs.wait", "jobs.content", "jobs.search", "jobs.stats", "jobs.step", "conversations.turns"})
 
 
 def is_read(method: str) -> bool:

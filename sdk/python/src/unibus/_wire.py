@@ -5,12 +5,14 @@ from __future__ import annotations
 import base64
 import json
 import math
+import numbers
 import os
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from datetime import datetime, timezone
 from types import MappingProxyType
 from typing import Any, TypeVar
+from uuid import UUID
 
 from . import _data as data
 from ._typed import refusing
@@ -108,7 +110,7 @@ def time(text: str) -> datetime:
     return datetime.fromisoformat(f"{seconds}.{fraction[:6]:0<6}{zone.replace('Z', '+00:00')}")
 
 
-def _optional_time(text: str | None) -> datetime | None:
+def optional_time(text: str | None) -> datetime | None:
     return None if text is None else time(text)
 
 
@@ -116,10 +118,39 @@ def _seconds(milliseconds: int | None) -> float | None:
     return None if milliseconds is None else milliseconds / 1000
 
 
-def _instant(moment: datetime) -> str:
+def instant(name: str, moment: datetime | None) -> str | None:
+    if moment is None:
+        return None
     if not isinstance(moment, datetime) or moment.utcoffset() is None:
-        raise ValueError(f"`at` must be a datetime with a time zone, not {moment!r}: for local time, call its astimezone()")
+        raise ValueError(f"`{name}` must be a datetime with a time zone, not {moment!r}: for local time, call its astimezone()")
     return moment.astimezone(timezone.utc).isoformat()
+
+
+def _label(what: str, value: object) -> str:
+    if isinstance(value, str):
+        return str.__str__(value)  # the value of an enum, not its name
+    if isinstance(value, numbers.Integral) and not isinstance(value, bool):
+        return str(int(value))
+    if isinstance(value, UUID):
+        return str(value)
+    raise TypeError(f"{what} must be a string, an integer or a UUID, not a {type(value).__name__}")
+
+
+def labels(tenant: data.JobLabel | None, tags: Mapping[str, data.JobLabel] | None) -> Json:
+    """Returns the tenant and the tags that are given, as texts."""
+    given: Json = {} if tenant is None else {"tenant": _label("a tenant", tenant)}
+    if tags is not None and not (isinstance(tags, Mapping) and all(isinstance(name, str) for name in tags)):
+        raise TypeError('tags are a mapping from names to values, such as {"order": 4711}')
+    return given | {"tags": {name: _label(f"the tag {name!r}", value) for name, value in tags.items()}} if tags else given
+
+
+def rate(name: str, limit: tuple[int, float] | None) -> tuple[int | None, int | None]:
+    """Returns the starts and the milliseconds of a rate limit."""
+    if limit is None:
+        return None, None
+    if not isinstance(limit, tuple | list) or len(limit) != 2:
+        raise TypeError(f"`{name}` is a number of starts and a number of seconds, such as (10, 60), not {limit!r}")
+    return limit[0], millis(limit[1])
 
 
 def _data(wire: Json) -> bytes:
@@ -168,7 +199,7 @@ def file(wire: Json) -> data.StoredFile:
         sender=wire["sender"],
         sender_name=wire.get("sender_name"),
         sent_at=time(wire["sent_at"]),
-        expires_at=_optional_time(wire.get("expires_at")),
+        expires_at=optional_time(wire.get("expires_at")),
         kind=wire.get("kind", "file"),
     )
 
@@ -264,8 +295,8 @@ def job(wire: Json) -> data.JobInfo:
         priority=wire.get("priority", 0),
         group=wire.get("group"),
         schedule=wire.get("schedule"),
-        due_at=_optional_time(wire.get("due_at")),
-        ended_at=_optional_time(wire.get("ended_at")),
+        due_at=optional_time(wire.get("due_at")),
+        ended_at=optional_time(wire.get("ended_at")),
         cancelling=wire.get("cancelling", False),
         progress=wire.get("progress"),
         steps=tuple(wire.get("steps", ())),
@@ -276,6 +307,14 @@ def job(wire: Json) -> data.JobInfo:
         waits_for=wire.get("waits_for"),
         awaited_signal=wire.get("awaited_signal"),
         stuck=wire.get("stuck"),
+        tenant=wire.get("tenant"),
+        tags=wire.get("tags", {}),
+        tick=optional_time(wire.get("tick")),
+        cancelled_by=wire.get("cancelled_by"),
+        cancelled_by_name=wire.get("cancelled_by_name"),
+        replaced_by=wire.get("replaced_by"),
+        undo=wire.get("undo"),
+        child_counts=_child_counts(wire["child_counts"]) if "child_counts" in wire else data.ChildCounts(),
     )
 
 
@@ -285,6 +324,10 @@ def child(wire: Json) -> data.ChildJob:
 
 def _child_info(wire: Json) -> data.ChildInfo:
     return data.ChildInfo(name=wire["name"], id=wire["id"], phase=wire["phase"], error=wire.get("error"))
+
+
+def _child_counts(wire: Json) -> data.ChildCounts:
+    return data.ChildCounts(open=wire["open"], done=wire["done"], failed=wire["failed"], total=wire["total"])
 
 
 def _signal_info(wire: Json) -> data.SignalInfo:
@@ -305,7 +348,7 @@ def question(wire: Json) -> data.JobQuestion:
         choices=tuple(wire["choices"]),
         allow=tuple(wire["allow"]),
         asked_at=time(wire["asked_at"]),
-        due_at=_optional_time(wire.get("due_at")),
+        due_at=optional_time(wire.get("due_at")),
         may_answer=wire["may_answer"],
     )
 
@@ -332,13 +375,17 @@ def job_options(request: data.JobRequest) -> Json:
         "lease_ms": millis(request.lease),
         "attempts": request.attempts,
         "delay_ms": millis(request.delay),
-        "at": None if request.at is None else _instant(request.at),
+        "at": instant("at", request.at),
         "priority": request.priority,
         "group": request.group,
         "time_limit_ms": millis(request.time_limit),
         "backoff_ms": millis(request.backoff),
         "inline_limit": request.inline_limit,
         "headers": dict(request.headers) if request.headers else None,
+        "if_busy": request.if_busy,
+        "debounce_ms": millis(request.debounce),
+        "max_delay_ms": millis(request.max_delay),
+        **labels(request.tenant, request.tags),
     }
     return {name: value for name, value in options.items() if value is not None}
 
@@ -380,13 +427,33 @@ def _service_stats(wire: Json) -> data.ServiceStats:
         done_total=wire["done_total"],
         failed_total=wire["failed_total"],
         cancelled_total=wire["cancelled_total"],
-        oldest_waiting_at=_optional_time(wire.get("oldest_waiting_at")),
+        oldest_waiting_at=optional_time(wire.get("oldest_waiting_at")),
         stuck=wire.get("stuck", 0),
+        pause=_pause(wire["pause"]) if "pause" in wire else None,
+    )
+
+
+def _pause(wire: Json) -> data.ServicePause:
+    return data.ServicePause(member=wire["member"], member_name=wire.get("member_name"), since=time(wire["since"]))
+
+
+def _retention(wire: Json) -> data.QueueRetention:
+    return data.QueueRetention(
+        archive_fullness=wire["archive_fullness"],
+        key_fullness=wire["key_fullness"],
+        jobs_lost_until=optional_time(wire.get("jobs_lost_until")),
+        values_lost_until=optional_time(wire.get("values_lost_until")),
+        warnings=tuple(wire["warnings"]),
     )
 
 
 def stats(wire: Json) -> data.QueueStats:
-    return data.QueueStats(services=tuple(map(_service_stats, wire["services"])), fullness=wire["fullness"])
+    return data.QueueStats(
+        services=tuple(map(_service_stats, wire["services"])),
+        fullness=wire["fullness"],
+        retention=_retention(wire["retention"]),
+        upgrade_advice=wire.get("upgrade_advice"),
+    )
 
 
 def value_info(wire: Json) -> data.ValueInfo:

@@ -5,7 +5,7 @@ import { CallError, PermanentError, UnibusError } from '../errors.js';
 import type { ChildOutcome, FlowStore, NamedRequest, SignalOptions, WaitOptions } from '../flows.js';
 import type { WithJson } from '../json.js';
 import type { Poll } from '../run/host.js';
-import type { Body, ChildJob, ChildRequest, Content, JobSignal } from '../types.js';
+import type { Body, ChildJob, ChildRequest, Content, JobRequest, JobSignal } from '../types.js';
 import { contentOf, ENDPOINT, smallContentOf } from './content.js';
 import type { FakeHost } from './host.js';
 
@@ -58,8 +58,11 @@ export class FakeFlows implements FlowStore {
     return { value: requests.map((request) => ({ name: request.name, id: (this.children.get(request.name) ?? this.#add(request)).id })) };
   }
 
-  #add({ body = new Uint8Array(), ...request }: NamedRequest & { key?: string }): SpawnedChild {
+  #add({ body = new Uint8Array(), ...request }: NamedRequest & Partial<JobRequest>): SpawnedChild {
     if (request.key !== undefined) throw new PermanentError('invalid-child', 'A child has no key: its name makes it unique');
+    if ((request.ifBusy ?? 'wait') !== 'wait' || request.debounceMs !== undefined) {
+      throw new PermanentError('invalid-child', 'A child cannot skip, replace or debounce, since its parent needs its own result');
+    }
     const child = Object.assign(contentOf(body), request, { id: randomBytes(16).toString('hex') });
     this.children.set(child.name, child);
     return child;

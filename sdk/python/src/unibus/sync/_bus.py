@@ -7,8 +7,8 @@ from collections.abc import Iterable
 from types import TracebackType
 from typing import TypeVar, cast
 
-from .. import _bus, _conversations, _files, _jobs, _room, _room_values, _services, _streams
-from .._data import Event, JobRequest, Message, OutputPart, PresenceEvent, RoomInfo, ValueChange, _JobData
+from .. import _bus, _conversations, _files, _job_search, _jobs, _room, _room_values, _services, _streams
+from .._data import Event, JobInfo, JobRequest, Message, OutputPart, PresenceEvent, RoomInfo, ValueChange, _JobData
 from .._services import GRACE_SECONDS
 from ._handlers import ValueCallHandler, ValueJobHandler, in_thread
 from ._link import BlockingLink
@@ -30,13 +30,13 @@ def _with_blocking_chunks(content: _DataT) -> _DataT:
 
 
 class Job(_Twinned[_jobs.Job]):
-    """A submitted job. It outlives this program. Only its submitter and the owners of its queue may cancel, retry or forget it."""
+    """A submitted job. It outlives this program. Only its submitter and the members who manage its service may change it."""
 
     def __init__(self, twin: _jobs.Job) -> None:
         self._twin = twin
         self.id: str = twin.id
         self.duplicate: bool = twin.duplicate
-        """True if the submission has found an earlier job with its key."""
+        """True if the submission has found an earlier job with its key, or was skipped for this one."""
 
     def __repr__(self) -> str:
         return repr(self._twin)
@@ -46,6 +46,8 @@ class Job(_Twinned[_jobs.Job]):
     save_result = blocking(_jobs.Job.save_result)
     content = converted(blocking(_jobs.Job.content), _with_blocking_chunks)
     cancel = blocking(_jobs.Job.cancel)
+    run_now = blocking(_jobs.Job.run_now)
+    accept_new_path = blocking(_jobs.Job.accept_new_path)
     retry = blocking(_jobs.Job.retry)
     forget = blocking(_jobs.Job.forget)
     signal = blocking(_jobs.Job.signal)
@@ -54,6 +56,32 @@ class Job(_Twinned[_jobs.Job]):
     ask_again = blocking(_jobs.Job.ask_again)
     step_value = blocking(_jobs.Job.step_value)
     output = converted(forwarded(_jobs.Job.output), Stream[OutputPart])
+
+
+class JobSearch(_Twinned[_job_search.JobSearch]):
+    """The jobs that `Room.search_jobs` finds, newest first, for one reader. It reads on only as you iterate, and needs no closing."""
+
+    def __init__(self, twin: _job_search.JobSearch) -> None:
+        self._twin = twin
+
+    @property
+    def cursor(self) -> str | None:
+        """The place of the last job that you got. Give it to a search with the same filters as `after`, to go on from there."""
+        return self._twin.cursor
+
+    @property
+    def loss(self) -> str | None:
+        """Read it after the loop. It says so if the queue has lost jobs early that this search might have found."""
+        return self._twin.loss
+
+    def __iter__(self) -> JobSearch:
+        return self
+
+    def __next__(self) -> JobInfo:
+        try:
+            return self._run(self._twin.__anext__)
+        except StopAsyncIteration:
+            raise StopIteration from None
 
 
 class BulkSubmitError(_jobs.BulkSubmitError):
@@ -141,6 +169,8 @@ class Room(_Twinned[_room.Room]):
     request = blocking(_room.Room.request)
     present = blocking(_room.Room.present)
     jobs = blocking(_room.Room.jobs)
+    pause = blocking(_room.Room.pause)
+    resume = blocking(_room.Room.resume)
     questions = blocking(_room.Room.questions)
     conversations = blocking(_room.Room.conversations)
     stats = blocking(_room.Room.stats)
@@ -153,12 +183,14 @@ class Room(_Twinned[_room.Room]):
     remove = blocking(_room.Room.remove)
     rekey = blocking(_room.Room.rekey)
     allow = blocking(_room.Room.allow)
+    promote = blocking(_room.Room.promote)
     allow_by_default = blocking(_room.Room.allow_by_default)
     leave = blocking(_room.Room.leave)
     delete = blocking(_room.Room.delete)
 
     submit = converted(blocking(_room.Room.submit), Job)
     job = converted(blocking(_room.Room.job), Job)
+    search_jobs = converted(forwarded(_room.Room.search_jobs), JobSearch)
     conversation = converted(forwarded(_room.Room.conversation), Conversation)
     subscribe = converted(forwarded(_room.Room.subscribe), Stream[Message])
     history = converted(forwarded(_room.Room.history), Stream[Message])
@@ -169,6 +201,11 @@ class Room(_Twinned[_room.Room]):
     def upgrade(self) -> None:
         """Gives an old queue children, questions and values, like `unibus.Room.upgrade`."""
         run_here(self._twin.upgrade())
+        self.info = self._twin.info
+
+    def upgrade_rules(self) -> None:
+        """Gives an old queue all that a new one has, like `unibus.Room.upgrade_rules`."""
+        run_here(self._twin.upgrade_rules())
         self.info = self._twin.info
 
     def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
@@ -205,6 +242,8 @@ class Room(_Twinned[_room.Room]):
         concurrency: int = 16,
         allow: Iterable[str] | None = None,
         rate_limit: tuple[int, float] | None = None,
+        tenant_concurrency: int | None = None,
+        tenant_rate: tuple[int, float] | None = None,
         park_at_once: bool = False,
         drop_old_results: bool = False,
         inline_limit: int | None = None,
@@ -219,6 +258,8 @@ class Room(_Twinned[_room.Room]):
                 concurrency=concurrency,
                 allow=allow,
                 rate_limit=rate_limit,
+                tenant_concurrency=tenant_concurrency,
+                tenant_rate=tenant_rate,
                 park_at_once=park_at_once,
                 drop_old_results=drop_old_results,
                 inline_limit=inline_limit,

@@ -6,13 +6,14 @@ import asyncio
 import uuid
 from collections import deque
 from collections.abc import Mapping
+from datetime import datetime
 from pathlib import Path
 from types import MappingProxyType
 from typing import Any
 
 from .. import _wire, in_thread
 from .._attempts import IncomingJob, ValueJobHandler, attach
-from .._data import ABSENT, Content, Instance, JobAnswer, JobPayload, JobRequest, JobSignal, Payload
+from .._data import ABSENT, Content, Instance, JobAnswer, JobLabel, JobPayload, JobRequest, JobSignal, Payload
 from .._errors import CallError, PermanentError, UnibusError
 from .._exchange import running_loop
 from .._failures import chosen_error, handler_task
@@ -170,6 +171,9 @@ class FakeJob(IncomingJob):
         steps: Mapping[str, object] | None = None,
         children: Mapping[str, object] | None = None,
         conversation: FakeConversation | None = None,
+        tenant: JobLabel | None = None,
+        tags: Mapping[str, JobLabel] | None = None,
+        tick: datetime | None = None,
     ) -> None:
         body = content_of(content)
         super().__init__(
@@ -181,6 +185,8 @@ class FakeJob(IncomingJob):
             submitter=endpoint or ENDPOINT,
             submitter_name=name,
             headers={key.lower(): value for key, value in (headers or {}).items()},
+            tick=tick,
+            **_wire.labels(tenant, tags),
         )
         attach(
             self,

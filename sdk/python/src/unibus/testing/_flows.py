@@ -50,7 +50,8 @@ class FakeFlows:
     def snapshot(self, request: JobRequest) -> JobRequest:
         with contextlib.suppress(TypeError):  # not all that has a form in JSON can be copied
             request = replace(request, json=copy.deepcopy(request.json))
-        return replace(request, content=immutable(request.content), headers=request.headers and dict(request.headers))
+        headers, tags = request.headers and dict(request.headers), request.tags and dict(request.tags)
+        return replace(request, content=immutable(request.content), headers=headers, tags=tags)
 
     async def sleep(self, name: str, duration: float) -> Ended[None] | None:
         if name not in self.sleeps:
@@ -67,6 +68,8 @@ class FakeFlows:
         for child, request in children.items():
             if request.key is not None:
                 raise PermanentError("invalid-child", f"the child {child!r} has a key: leave it out, since its name makes it once")
+            if request.if_busy not in (None, "wait") or request.debounce is not None:
+                raise PermanentError("invalid-child", f"the child {child!r} cannot skip, replace or debounce: its parent needs its result")
             if child not in self.spawned:
                 content_of(_wire.either(request.content, request.json))  # refuses what cannot be sent
                 await self._run_child(child, request)

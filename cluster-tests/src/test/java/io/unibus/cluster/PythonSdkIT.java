@@ -41,6 +41,7 @@ final class PythonSdkIT {
             "test_stops",
             "test_stored_errors",
             "test_sync",
+            "test_teams",
             "test_testing",
             "test_undos");
 

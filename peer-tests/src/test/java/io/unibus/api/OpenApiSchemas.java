@@ -71,7 +71,7 @@ final class OpenApiSchemas {
             words.forEach(schema.put("type", "string").putArray("enum")::add);
             return schema;
         }
-        if (type.equals("string") && (name.equals("at") || name.endsWith("_at"))) {
+        if (type.equals("string") && name.matches("tick|(.+_)?(at|since|until)")) {
             return schema.put("type", type).put("format", "date-time");
         }
         return switch (type) {

@@ -35,7 +35,7 @@ final class RequestParams {
             params = params.without("from").without("ago_ms").with("after", last.get());
         }
         JsonMap ofError = params.without("half_close"); // the rest of the query of finish describes an error
-        if (route.query().containsKey("error") && !ofError.fields().isEmpty()) {
+        if (route.operation().equals("finish") && !ofError.fields().isEmpty()) {
             JsonMap failure = ofError.without("error").withOptional("code", params.text("error"));
             return params.with("error", body.length == 0 ? failure : failure.with("message", new String(body, UTF_8)));
         }
@@ -77,7 +77,11 @@ final class RequestParams {
                         + route.query().keySet());
             }
             String value = parts.length == 1 ? "" : decode(parts[1]);
-            params = name.equals("header") ? addHeader(params, value) : add(params, name, type, value);
+            params = switch (name) {
+                case "header" -> addHeader(params, value);
+                case "tag" -> addTag(params, value);
+                default -> add(params, name, type, value);
+            };
         }
         return params;
     }
@@ -89,6 +93,19 @@ final class RequestParams {
         }
         return params.with(
                 "headers", params.object("headers").orElse(Json.object()).with(header[0], header[1]));
+    }
+
+    /** Takes the separator of a header too, since no tag's name has either. */
+    private static JsonMap addTag(JsonMap params, String value) {
+        String[] tag = value.split("[=:]", 2);
+        if (tag.length < 2) {
+            throw GatewayException.invalidParams("give a tag as tag=NAME=VALUE");
+        }
+        JsonMap tags = params.object("tags").orElse(Json.object());
+        if (tags.get(tag[0]).isPresent()) {
+            throw GatewayException.invalidParams("the query has a tag twice, but a job has one value for each name");
+        }
+        return params.with("tags", tags.with(tag[0], tag[1]));
     }
 
     /** Leaves a value that does not fit its type as text, which the operation refuses. */

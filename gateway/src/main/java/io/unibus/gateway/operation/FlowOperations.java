@@ -63,9 +63,9 @@ final class FlowOperations {
             }
         }
         JobStream stream = WorkOperations.streamOf(request, params);
+        boolean isLast = !params.bool("more").orElse(false);
         if (params.bool("announce").orElse(false)) {
             String spawn = params.requiredText("name");
-            boolean isLast = !params.bool("more").orElse(false);
             request.succeed(stream.use(job -> {
                 stream.programRun().host().announce(spawn, children, isLast);
                 return Json.object().with("asleep", false);

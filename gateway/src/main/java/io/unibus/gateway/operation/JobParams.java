@@ -1,6 +1,7 @@
 package io.unibus.gateway.operation;
 
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
@@ -14,10 +15,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** Reads the fields of jobs, of schedules and of workers. */
@@ -45,28 +47,75 @@ final class JobParams {
         for (String name : headers.fields().keySet()) {
             job = job.header(name, headers.requiredText(name));
         }
-        return delayed(job, params);
+        job = tenant(params).map(job::tenant).orElse(job);
+        for (Map.Entry<String, String> tag : tags(params).entrySet()) {
+            job = job.tag(tag.getKey(), tag.getValue());
+        }
+        return timed(job, params);
+    }
+
+    static Optional<String> tenant(JsonMap params) {
+        return params.get("tenant")
+                .filter(value -> !value.equals(Json.NULL))
+                .map(value -> label(value, "the field tenant must be a string or an integer"));
+    }
+
+    /** Returns the tags. One without a value is refused, since a search would find too much without it. */
+    static Map<String, String> tags(JsonMap params) {
+        Map<String, String> tags = new LinkedHashMap<>();
+        params.object("tags")
+                .orElse(Json.object())
+                .fields()
+                .forEach((name, value) ->
+                        tags.put(name, label(value, "the field tags must have strings or integers as its values")));
+        return tags;
+    }
+
+    /** Takes an integer for its digits, since most ids are numbers. */
+    private static String label(Json value, String refusal) {
+        if (value instanceof Json.Text text) {
+            return text.value();
+        }
+        if (value instanceof Json.Decimal number && number.literal().matches("-?\\d+")) {
+            return number.literal();
+        }
+        throw GatewayException.invalidParams(refusal);
     }
 
     static boolean takesFiles(JsonMap params) {
         return params.bool("takes_files").orElse(false);
     }
 
-    private static JobRequest delayed(JobRequest job, JsonMap params) {
+    /** Refuses the options that contradict each other, of which a request would keep only the last. */
+    private static JobRequest timed(JobRequest untimed, JsonMap params) {
         Optional<Duration> delay = Params.duration(params, "delay_ms");
-        Optional<Instant> at = params.text("at").map(JobParams::time);
+        Optional<Instant> at = time(params, "at");
+        Optional<Duration> debounce = Params.duration(params, "debounce_ms");
+        Optional<IfBusy> ifBusy = params.text("if_busy").map(word -> constant(IfBusy.values(), "if_busy", word));
         if (delay.isPresent() && at.isPresent()) {
             throw GatewayException.invalidParams("give delay_ms or at, not both");
         }
-        return delay.map(job::delay).or(() -> at.map(job::at)).orElse(job);
+        if (debounce.isPresent() && (delay.isPresent() || at.isPresent())) {
+            throw GatewayException.invalidParams("a debounce is the job's delay: give no other delay or time with it");
+        }
+        if (debounce.isPresent() && ifBusy.orElse(IfBusy.REPLACE) != IfBusy.REPLACE) {
+            throw GatewayException.invalidParams(
+                    "a debounce replaces the waiting job of its group, so it cannot also wait or skip: give only one of them");
+        }
+        JobRequest job = ifBusy.map(untimed::ifBusy).orElse(untimed);
+        job = delay.map(job::delay).orElse(job);
+        job = at.map(job::at).orElse(job);
+        job = debounce.map(job::debounce).orElse(job);
+        return Params.duration(params, "max_delay_ms").map(job::maxDelay).orElse(job);
     }
 
-    private static Instant time(String text) {
+    static Optional<Instant> time(JsonMap params, String name) {
+        Optional<String> given = params.text(name);
         try {
-            return TypedTime.parse(text, Optional.empty());
+            return given.map(text -> TypedTime.parse(text, Optional.empty()));
         } catch (IllegalArgumentException e) {
-            throw GatewayException.invalidParams(
-                    "the field at must be a time with its offset: " + e.getMessage() + "; in a URL, write + as %2B");
+            throw GatewayException.invalidParams("the field " + name + " must be a time with its offset: "
+                    + e.getMessage() + "; in a URL, write + as %2B");
         }
     }
 
@@ -79,32 +128,42 @@ final class JobParams {
     }
 
     /** Returns the phases of a filter. An empty one is not absent, and matches no job. */
-    static Optional<Set<JobPhase>> phases(JsonMap params) {
-        return params.get("phases")
+    static Optional<Set<JobPhase>> phases(JsonMap params, String name) {
+        return params.get(name)
                 .filter(value -> !value.equals(Json.NULL))
-                .map(given ->
-                        params.texts("phases").stream().map(JobParams::phase).collect(Collectors.toSet()));
+                .map(given -> params.texts(name).stream()
+                        .map(word -> constant(JobPhase.values(), name, word))
+                        .collect(Collectors.toSet()));
     }
 
-    private static JobPhase phase(String word) {
-        List<String> words =
-                Arrays.stream(JobPhase.values()).map(JsonViews::word).toList();
-        if (!words.contains(word)) {
-            throw GatewayException.invalidParams("the field phases takes only " + String.join(", ", words));
-        }
-        return JobPhase.valueOf(word.toUpperCase(Locale.ROOT));
+    private static <E extends Enum<E>> E constant(E[] constants, String name, String word) {
+        return Arrays.stream(constants)
+                .filter(constant -> JsonViews.word(constant).equals(word))
+                .findFirst()
+                .orElseThrow(() -> GatewayException.invalidParams("the field " + name + " takes only "
+                        + Arrays.stream(constants).map(JsonViews::word).collect(Collectors.joining(", "))));
     }
 
     static ServiceOffer offer(JsonMap params) {
-        Optional<Integer> starts = Params.count(params, "rate_starts", Integer.MAX_VALUE);
-        Optional<Duration> period = Params.duration(params, "rate_period_ms");
-        if (starts.isPresent() != period.isPresent()) {
-            throw GatewayException.invalidParams("a rate limit needs both rate_starts and rate_period_ms");
-        }
         ServiceOffer offer = Params.offer(params)
                 .dropOldResults(params.bool("drop_old_results").orElse(false))
                 .parkAtOnce(params.bool("park_at_once").orElse(false));
         offer = params.integer("inline_limit").map(offer::inlineLimit).orElse(offer);
-        return starts.isPresent() ? offer.rateLimit(starts.get(), period.orElseThrow()) : offer;
+        offer = Params.count(params, "tenant_concurrency", Integer.MAX_VALUE)
+                .map(offer::tenantConcurrency)
+                .orElse(offer);
+        offer = rate(params, "rate", offer::rateLimit).orElse(offer);
+        return rate(params, "tenant_rate", offer::tenantRate).orElse(offer);
+    }
+
+    private static Optional<ServiceOffer> rate(
+            JsonMap params, String name, BiFunction<Integer, Duration, ServiceOffer> limited) {
+        Optional<Integer> starts = Params.count(params, name + "_starts", Integer.MAX_VALUE);
+        Optional<Duration> period = Params.duration(params, name + "_period_ms");
+        if (starts.isPresent() != period.isPresent()) {
+            throw GatewayException.invalidParams(
+                    "a rate limit needs both " + name + "_starts and " + name + "_period_ms");
+        }
+        return starts.map(most -> limited.apply(most, period.orElseThrow()));
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.Function;
 
 /** Cuts a list that may not fit into a line. */
 final class ListPage {
-    private static final int BYTES = 2 << 20;
+    static final int BYTES = 2 << 20;
 
     private ListPage() {}
 

@@ -1,6 +1,7 @@
 package io.unibus.gateway.operation;
 
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobQueue;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.ClientEvents;
@@ -32,9 +33,11 @@ public final class Operations {
             plain("rooms.delete", RoomOperations::delete),
             plain("rooms.rekey", RoomOperations::rekey),
             plain("rooms.upgrade", RoomOperations::upgrade),
+            plain("rooms.upgrade_rules", RoomOperations::upgradeRules),
             plain("members.list", RoomOperations::members),
             plain("members.invite", RoomOperations::invite),
             plain("members.allow", RoomOperations::allow),
+            plain("members.promote", RoomOperations::promote),
             plain("rooms.allow", RoomOperations::allowByDefault),
             plain("members.remove", RoomOperations::remove),
             plain("invitations.list", InvitationOperations::list),
@@ -59,11 +62,16 @@ public final class Operations {
             ordered("jobs.submit_all", JobOperations::groupsOf, JobOperations::submitAll),
             plain("jobs.get", JobOperations::get),
             plain("jobs.list", JobOperations::list),
+            entry("jobs.search", Kind.SHORT, Place.OWN_THREAD, SearchPager::page),
             Map.entry("jobs.wait", new Operation(Kind.WAITING, Place.RESULTS, ResultWait::await, ResultWait::arrive)),
             plain("jobs.content", JobOperations::content),
-            plain("jobs.cancel", JobOperations.change(JobHandle::cancel)),
+            plain("jobs.cancel", JobOperations::cancel),
             plain("jobs.retry", JobOperations.change(JobHandle::retry)),
             plain("jobs.forget", JobOperations.change(JobHandle::forget)),
+            plain("jobs.run_now", JobOperations.change(JobHandle::runNow)),
+            plain("jobs.accept_new_path", JobOperations.change(JobHandle::acceptNewPath)),
+            plain("jobs.pause", JobOperations.changeService(JobQueue::pause)),
+            plain("jobs.resume", JobOperations.changeService(JobQueue::resume)),
             plain("jobs.stats", JobOperations::stats),
             entry("schedules.set", Kind.SHORT, Place.WORKER, JobOperations::schedule),
             plain("schedules.list", JobOperations::schedules),

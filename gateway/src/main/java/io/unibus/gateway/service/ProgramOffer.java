@@ -25,6 +25,8 @@ public record ProgramOffer<T>(
     boolean agreesWith(ProgramOffer<T> other) {
         return terms.allowed().equals(other.terms.allowed())
                 && terms.rateLimit().equals(other.terms.rateLimit())
+                && terms.tenantConcurrency().equals(other.terms.tenantConcurrency())
+                && terms.tenantRate().equals(other.terms.tenantRate())
                 && terms.dropsOldResults() == other.terms.dropsOldResults()
                 && terms.inlineLimit() == other.terms.inlineLimit();
     }

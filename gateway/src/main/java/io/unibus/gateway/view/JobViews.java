@@ -10,10 +10,12 @@ import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.QueueStats;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Jobs, schedules and the counts of a queue, as the protocol shows them. */
@@ -32,8 +34,18 @@ public final class JobViews {
                         .with("cancelling", job.isCancelling())
                         .withOptional("progress", job.progress())
                         .with("steps", JsonViews.list(job.steps(), Json::of))
-                        .with("errors", JsonViews.list(job.errors(), JobViews::error)))
+                        .with("errors", JsonViews.list(job.errors(), JobViews::error))
+                        .withOptional("cancelled_by", job.cancelledBy().map(Endpoint::nkey))
+                        .withOptional("cancelled_by_name", job.cancelledByName().map(MemberName::value))
+                        .withOptional("replaced_by", job.replacedBy())
+                        .withOptional("undo", job.undo().map(JsonViews::word)))
+                .withAll(labels(job.tenant(), job.tags(), job.tick()))
                 .withAll(flow(job));
+    }
+
+    private static JsonMap labels(Optional<String> tenant, Map<String, String> tags, Optional<Instant> tick) {
+        JsonMap fields = Json.object().withOptional("tenant", tenant).withOptional("tick", tick.map(Instant::toString));
+        return tags.isEmpty() ? fields : fields.with("tags", JsonViews.headers(tags));
     }
 
     /** Returns the fields of children and signals. Most jobs have none, so empty lists are left out. */
@@ -45,8 +57,19 @@ public final class JobViews {
                 .withOptional("stuck", job.stuck());
         List<JobDetails.ChildInfo> children = job.children();
         List<JobDetails.SignalInfo> signals = job.signals();
-        fields = children.isEmpty() ? fields : fields.with("children", JsonViews.list(children, JobViews::child));
+        if (!children.isEmpty()) {
+            fields = fields.with("children", JsonViews.list(children, JobViews::child))
+                    .with("child_counts", childCounts(job.childCounts()));
+        }
         return signals.isEmpty() ? fields : fields.with("signals", JsonViews.list(signals, JobViews::signal));
+    }
+
+    private static JsonMap childCounts(JobDetails.ChildCounts counts) {
+        return Json.object()
+                .with("open", counts.open())
+                .with("done", counts.done())
+                .with("failed", counts.failed())
+                .with("total", counts.total());
     }
 
     private static JsonMap child(JobDetails.ChildInfo child) {
@@ -98,7 +121,8 @@ public final class JobViews {
                 .with("submitter", job.submitter().nkey())
                 .withOptional("submitter_name", job.submitterName().map(MemberName::value))
                 .with("headers", JsonViews.headers(job.headers()))
-                .with("stored_steps", ((RunHost.Provider) job).host().steps(0).size());
+                .with("stored_steps", ((RunHost.Provider) job).host().steps(0).size())
+                .withAll(labels(job.tenant(), job.tags(), job.tick()));
         return new Item(
                 fields.withAll(FileViews.content(content, takesFiles)),
                 content.fileId().isPresent() ? 0 : (int) content.size());
@@ -118,11 +142,33 @@ public final class JobViews {
     public static JsonMap stats(QueueStats stats) {
         return Json.object()
                 .with("services", JsonViews.list(stats.services(), JobViews::counts))
-                .with("fullness", new Json.Decimal(Double.toString(stats.fullness())));
+                .with("fullness", share(stats.fullness()))
+                .with("retention", retention(stats.retention()))
+                .withOptional("upgrade_advice", stats.upgradeAdvice());
+    }
+
+    private static Json share(double value) {
+        return new Json.Decimal(Double.toString(value));
+    }
+
+    private static JsonMap retention(QueueStats.Retention retention) {
+        return Json.object()
+                .with("archive_fullness", share(retention.archiveFullness()))
+                .with("key_fullness", share(retention.keyFullness()))
+                .withOptional("jobs_lost_until", retention.jobsLostUntil().map(Instant::toString))
+                .withOptional("values_lost_until", retention.valuesLostUntil().map(Instant::toString))
+                .with("warnings", JsonViews.list(retention.warnings(), Json::of));
+    }
+
+    private static JsonMap pause(QueueStats.PauseInfo pause) {
+        return Json.object()
+                .with("member", pause.member().nkey())
+                .withOptional("member_name", pause.name().map(MemberName::value))
+                .with("since", pause.since().toString());
     }
 
     private static JsonMap counts(QueueStats.ServiceStats service) {
-        return Json.object()
+        JsonMap counts = Json.object()
                 .with("service", service.service())
                 .with("waiting", service.waiting())
                 .with("delayed", service.delayed())
@@ -133,5 +179,6 @@ public final class JobViews {
                 .with("failed_total", service.failedTotal())
                 .with("cancelled_total", service.cancelledTotal())
                 .withOptional("oldest_waiting_at", service.oldestWaiting().map(Instant::toString));
+        return service.pause().map(pause -> counts.with("pause", pause(pause))).orElse(counts);
     }
 }

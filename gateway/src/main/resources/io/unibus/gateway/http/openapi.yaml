@@ -144,6 +144,21 @@ paths:
                 $ref: "#/components/schemas/Room"
         default:
           $ref: "#/components/responses/Problem"
+  /rooms/{room}/upgrade-rules:
+    post:
+      operationId: rooms.upgrade_rules
+      summary: "Give an old queue all that a new one has, which shuts out its peers of 0.7.0"
+      parameters:
+      - $ref: "#/components/parameters/room"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Room"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/members:
     get:
       operationId: members.list
@@ -190,6 +205,22 @@ paths:
           application/json:
             schema:
               $ref: "#/components/schemas/Rights"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Empty"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/members/{endpoint}/promote:
+    post:
+      operationId: members.promote
+      summary: Make a member an owner
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/endpoint"
       responses:
         "200":
           description: Done.
@@ -514,6 +545,11 @@ paths:
       - $ref: "#/components/parameters/inline_limit"
       - $ref: "#/components/parameters/header"
       - $ref: "#/components/parameters/rerun_expired"
+      - $ref: "#/components/parameters/tenant"
+      - $ref: "#/components/parameters/tag"
+      - $ref: "#/components/parameters/if_busy"
+      - $ref: "#/components/parameters/debounce_ms"
+      - $ref: "#/components/parameters/max_delay_ms"
       requestBody:
         $ref: "#/components/requestBodies/Content"
       responses:
@@ -558,6 +594,31 @@ paths:
                 $ref: "#/components/schemas/Job"
         default:
           $ref: "#/components/responses/Problem"
+  /rooms/{room}/job-search:
+    get:
+      operationId: jobs.search
+      summary: "Find open and ended jobs, newest first; while there is `next`, repeat it with that as `after`"
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/found_key"
+      - $ref: "#/components/parameters/found_tag"
+      - $ref: "#/components/parameters/found_tenant"
+      - $ref: "#/components/parameters/found_service"
+      - $ref: "#/components/parameters/state"
+      - $ref: "#/components/parameters/found_error"
+      - $ref: "#/components/parameters/since"
+      - $ref: "#/components/parameters/until"
+      - $ref: "#/components/parameters/found_after"
+      - $ref: "#/components/parameters/found_limit"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FoundJobs"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/jobs/{id}/result:
     get:
       operationId: jobs.wait
@@ -595,6 +656,9 @@ paths:
       - $ref: "#/components/parameters/takes_files"
       - $ref: "#/components/parameters/park_at_once"
       - $ref: "#/components/parameters/runs_undos"
+      - $ref: "#/components/parameters/tenant_concurrency"
+      - $ref: "#/components/parameters/tenant_rate_starts"
+      - $ref: "#/components/parameters/tenant_rate_period_ms"
       responses:
         "200":
           description: Events.
@@ -648,6 +712,7 @@ paths:
       parameters:
       - $ref: "#/components/parameters/room"
       - $ref: "#/components/parameters/id"
+      - $ref: "#/components/parameters/force"
       responses:
         "200":
           description: Done.
@@ -680,6 +745,70 @@ paths:
       parameters:
       - $ref: "#/components/parameters/room"
       - $ref: "#/components/parameters/id"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/jobs/{id}/run-now:
+    post:
+      operationId: jobs.run_now
+      summary: End the delay or the backoff of a job
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/jobs/{id}/accept-new-path:
+    post:
+      operationId: jobs.accept_new_path
+      summary: Let a stuck job take the path of its new handler
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/id"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/services/{service}/pause:
+    post:
+      operationId: jobs.pause
+      summary: Start no further job of a service
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/service"
+      responses:
+        "200":
+          description: Done.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Change"
+        default:
+          $ref: "#/components/responses/Problem"
+  /rooms/{room}/services/{service}/resume:
+    post:
+      operationId: jobs.resume
+      summary: End the pause of a service
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/service"
       responses:
         "200":
           description: Done.
@@ -737,6 +866,9 @@ paths:
       - $ref: "#/components/parameters/backoff_ms"
       - $ref: "#/components/parameters/inline_limit"
       - $ref: "#/components/parameters/header"
+      - $ref: "#/components/parameters/tenant"
+      - $ref: "#/components/parameters/tag"
+      - $ref: "#/components/parameters/if_busy"
       requestBody:
         $ref: "#/components/requestBodies/Content"
       responses:
@@ -1845,6 +1977,44 @@ components:
       schema:
         type: boolean
       description: "Make a new job if the job of this key is done, and the queue no longer has its result."
+    tenant:
+      name: tenant
+      in: query
+      schema:
+        type: string
+      description: The customer for whom the job runs. Tenants take fair turns.
+    tag:
+      name: tag
+      in: query
+      schema:
+        type: array
+        items:
+          type: string
+      description: "A tag of the job, as NAME=VALUE. Repeat it for further tags."
+    if_busy:
+      name: if_busy
+      in: query
+      schema:
+        type: string
+        enum:
+        - wait
+        - skip
+        - replace
+      description: What happens if the group has an open job; `wait` by default.
+    debounce_ms:
+      name: debounce_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: "Replaces the group's job that has not started, and waits for this long."
+    max_delay_ms:
+      name: max_delay_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: How long replacements may put off the first job; ten times `debounce_ms` by default.
     phases:
       name: phases
       in: query
@@ -1866,6 +2036,80 @@ components:
       schema:
         type: string
       description: Only the jobs of this group. Needs a queue.
+    found_key:
+      name: key
+      in: query
+      schema:
+        type: string
+      description: Only the jobs with this key.
+    found_tag:
+      name: tag
+      in: query
+      schema:
+        type: array
+        items:
+          type: string
+      description: "Only the jobs with this tag, as NAME=VALUE. Repeat it for further tags."
+    found_tenant:
+      name: tenant
+      in: query
+      schema:
+        type: string
+      description: Only the jobs of this tenant.
+    found_service:
+      name: service
+      in: query
+      schema:
+        type: string
+      description: Only the jobs of this service.
+    state:
+      name: state
+      in: query
+      schema:
+        type: array
+        items:
+          type: string
+          enum:
+          - waiting
+          - delayed
+          - running
+          - done
+          - failed
+          - cancelled
+      description: Only the jobs in one of these phases.
+    found_error:
+      name: error
+      in: query
+      schema:
+        type: string
+      description: "Only the jobs with an error whose code or message contains this text, in any case."
+    since:
+      name: since
+      in: query
+      schema:
+        type: string
+        format: date-time
+      description: "Only the jobs from this time on. A job's time is its end, or its submission while it is open."
+    until:
+      name: until
+      in: query
+      schema:
+        type: string
+        format: date-time
+      description: Only the jobs before this time.
+    found_after:
+      name: after
+      in: query
+      schema:
+        type: string
+      description: "The `next` of a response, or the `cursor` of a job."
+    found_limit:
+      name: limit
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: "The most jobs in this response; 100 by default, and at most 1,000."
     takes_files:
       name: takes_files
       in: query
@@ -1910,6 +2154,33 @@ components:
       schema:
         type: boolean
       description: "Promises to take no job forward that is undoing. Without it, the attempts at such a job fail as `undo-missing`."
+    tenant_concurrency:
+      name: tenant_concurrency
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: The jobs of one tenant that all workers together may run at once.
+    tenant_rate_starts:
+      name: tenant_rate_starts
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: The jobs of one tenant that all workers together may start within `tenant_rate_period_ms`.
+    tenant_rate_period_ms:
+      name: tenant_rate_period_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: The period of `tenant_rate_starts`.
+    force:
+      name: force
+      in: query
+      schema:
+        type: boolean
+      description: Skips the undos of its steps.
     name:
       name: name
       in: path
@@ -2269,6 +2540,27 @@ components:
           type: string
         id:
           type: string
+    ChildCounts:
+      type: object
+      required:
+      - open
+      - done
+      - failed
+      - total
+      properties:
+        open:
+          type: integer
+          format: int64
+        done:
+          type: integer
+          format: int64
+        failed:
+          type: integer
+          format: int64
+          description: Includes the cancelled ones.
+        total:
+          type: integer
+          format: int64
     ChildInfo:
       type: object
       required:
@@ -2337,6 +2629,12 @@ components:
         at:
           type: string
           format: date-time
+        debounce_ms:
+          type: integer
+          format: int64
+        max_delay_ms:
+          type: integer
+          format: int64
         priority:
           type: integer
           format: int64
@@ -2355,6 +2653,21 @@ components:
           type: object
           additionalProperties:
             type: string
+        tenant:
+          oneOf:
+          - type: string
+          - type: integer
+            format: int64
+        tags:
+          type: object
+          additionalProperties:
+            type: string
+        if_busy:
+          type: string
+          enum:
+          - wait
+          - skip
+          - replace
     ClientEvent:
       type: object
       required:
@@ -2565,6 +2878,150 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UnstoredJob"
+    FoundJob:
+      type: object
+      required:
+      - id
+      - service
+      - state
+      - attempts
+      - max_attempts
+      - submitted_at
+      - submitter
+      - cursor
+      properties:
+        id:
+          type: string
+        service:
+          type: string
+        key:
+          type: string
+        state:
+          type: string
+          enum:
+          - waiting
+          - running
+          - done
+          - failed
+          - expired
+        attempts:
+          type: integer
+          format: int64
+        max_attempts:
+          type: integer
+          format: int64
+        submitted_at:
+          type: string
+          format: date-time
+        submitter:
+          type: string
+        submitter_name:
+          type: string
+        worker:
+          type: string
+        worker_name:
+          type: string
+        error:
+          type: string
+        duplicate:
+          type: boolean
+        phase:
+          type: string
+          enum:
+          - waiting
+          - delayed
+          - running
+          - done
+          - failed
+          - cancelled
+        priority:
+          type: integer
+          format: int64
+        group:
+          type: string
+        schedule:
+          type: string
+        due_at:
+          type: string
+          format: date-time
+        ended_at:
+          type: string
+          format: date-time
+        cancelling:
+          type: boolean
+        progress:
+          type: string
+        steps:
+          type: array
+          items:
+            type: string
+        errors:
+          type: array
+          items:
+            $ref: "#/components/schemas/FailedAttempt"
+        parent:
+          type: string
+        children:
+          type: array
+          items:
+            $ref: "#/components/schemas/ChildInfo"
+          description: "Up to 1,000. Of more, the failed ones get a place first, and then the open ones."
+        child_counts:
+          $ref: "#/components/schemas/ChildCounts"
+        signals:
+          type: array
+          items:
+            $ref: "#/components/schemas/SignalInfo"
+        waits_for:
+          type: string
+          enum:
+          - signal
+          - children
+          - space
+        awaited_signal:
+          type: string
+        stuck:
+          type: string
+          description: Why the last replay has diverged.
+        tenant:
+          type: string
+        tags:
+          type: object
+          additionalProperties:
+            type: string
+        tick:
+          type: string
+          format: date-time
+          description: The time for which a schedule has made the job.
+        cancelled_by:
+          type: string
+        cancelled_by_name:
+          type: string
+        replaced_by:
+          type: string
+          description: The id of the job that has taken its place.
+        undo:
+          type: string
+          enum:
+          - undoing
+          - undone
+          - failed
+        cursor:
+          type: string
+    FoundJobs:
+      type: object
+      required:
+      - jobs
+      properties:
+        jobs:
+          type: array
+          items:
+            $ref: "#/components/schemas/FoundJob"
+        next:
+          type: string
+        loss:
+          type: string
+          description: "Says which jobs the queue has lost early, if the search reaches that far."
     FoundStep:
       type: object
       properties:
@@ -2686,6 +3143,16 @@ components:
             type: string
         file:
           $ref: "#/components/schemas/FileReference"
+        tenant:
+          type: string
+        tags:
+          type: object
+          additionalProperties:
+            type: string
+        tick:
+          type: string
+          format: date-time
+          description: The time for which a schedule has made the job.
         seq:
           type: integer
           format: int64
@@ -2883,6 +3350,9 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/ChildInfo"
+          description: "Up to 1,000. Of more, the failed ones get a place first, and then the open ones."
+        child_counts:
+          $ref: "#/components/schemas/ChildCounts"
         signals:
           type: array
           items:
@@ -2898,6 +3368,29 @@ components:
         stuck:
           type: string
           description: Why the last replay has diverged.
+        tenant:
+          type: string
+        tags:
+          type: object
+          additionalProperties:
+            type: string
+        tick:
+          type: string
+          format: date-time
+          description: The time for which a schedule has made the job.
+        cancelled_by:
+          type: string
+        cancelled_by_name:
+          type: string
+        replaced_by:
+          type: string
+          description: The id of the job that has taken its place.
+        undo:
+          type: string
+          enum:
+          - undoing
+          - undone
+          - failed
     JobContent:
       type: object
       required:
@@ -2955,6 +3448,12 @@ components:
         at:
           type: string
           format: date-time
+        debounce_ms:
+          type: integer
+          format: int64
+        max_delay_ms:
+          type: integer
+          format: int64
         priority:
           type: integer
           format: int64
@@ -2973,6 +3472,21 @@ components:
           type: object
           additionalProperties:
             type: string
+        tenant:
+          oneOf:
+          - type: string
+          - type: integer
+            format: int64
+        tags:
+          type: object
+          additionalProperties:
+            type: string
+        if_busy:
+          type: string
+          enum:
+          - wait
+          - skip
+          - replace
     JobResult:
       type: object
       required:
@@ -3457,11 +3971,36 @@ components:
             $ref: "#/components/schemas/Question"
         next:
           type: string
+    QueueRetention:
+      type: object
+      required:
+      - archive_fullness
+      - key_fullness
+      - warnings
+      properties:
+        archive_fullness:
+          type: number
+          description: "At 1, the archive drops ended jobs or their values early."
+        key_fullness:
+          type: number
+          description: "At 1, the queue refuses new jobs with keys."
+        jobs_lost_until:
+          type: string
+          format: date-time
+        values_lost_until:
+          type: string
+          format: date-time
+        warnings:
+          type: array
+          items:
+            type: string
+          description: "What runs short or was lost, each with the command that cures it."
     QueueStats:
       type: object
       required:
       - services
       - fullness
+      - retention
       properties:
         services:
           type: array
@@ -3469,6 +4008,11 @@ components:
             $ref: "#/components/schemas/ServiceStats"
         fullness:
           type: number
+        retention:
+          $ref: "#/components/schemas/QueueRetention"
+        upgrade_advice:
+          type: string
+          description: "What an old queue lacks, with the command that upgrades it."
     Receipt:
       type: object
       required:
@@ -3747,6 +4291,19 @@ components:
           format: int64
         takes_jobs:
           type: boolean
+    ServicePause:
+      type: object
+      required:
+      - member
+      - since
+      properties:
+        member:
+          type: string
+        member_name:
+          type: string
+        since:
+          type: string
+          format: date-time
     ServiceStats:
       type: object
       required:
@@ -3790,6 +4347,8 @@ components:
           type: integer
           format: int64
           description: The waiting and delayed jobs whose replays diverge.
+        pause:
+          $ref: "#/components/schemas/ServicePause"
     SettledStep:
       type: object
       required:

@@ -37,10 +37,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,7 @@ final class GatewayApiIT {
 
                 useAll(alice, gateway, bob, directory.resolve("data"));
                 upgradePlainQueue(alice, node, Identity.load(directory.resolve("alice.seed")));
+                loseJobs(alice, node, Identity.load(directory.resolve("alice.seed")));
 
                 alice.assertAllOccurred();
             } finally {
@@ -128,6 +131,7 @@ final class GatewayApiIT {
         useJobs(alice);
         useQueue(alice);
         useSchedules(alice);
+        useTeamOptions(alice);
         useFiles(alice, data.resolveSibling("large"));
         useFlows(alice);
         useUndos(alice);
@@ -249,6 +253,38 @@ final class GatewayApiIT {
         alice.ask("jobs.forget", job);
     }
 
+    private static void useTeamOptions(DescribedProgram alice) throws Exception {
+        String service = QUEUE + ",'service':'index'";
+        String edit = service + ",'tenant':7,'tags':{'doc':1},'group':'doc','debounce_ms':600000";
+        assertThat(alice.ask("jobs.pause", service).bool("changed")).contains(true);
+        String first = QUEUE + "," + idOf(alice.ask("jobs.submit", edit));
+        JsonMap second = alice.ask("jobs.submit", edit + ",'max_delay_ms':900000");
+        String job = QUEUE + "," + idOf(second);
+        assertThat(alice.ask("jobs.get", first).text("replaced_by")).isEqualTo(second.text("id"));
+        assertThat(alice.ask("jobs.submit", service + ",'group':'doc','if_busy':'skip'")
+                        .text("id"))
+                .isEqualTo(second.text("id"));
+        assertThat(alice.ask("jobs.run_now", job).bool("changed")).contains(true);
+        assertThat(alice.ask("jobs.accept_new_path", job).bool("changed")).contains(false);
+        alice.ask("jobs.stats", QUEUE);
+        assertThat(alice.ask("jobs.resume", service).bool("changed")).contains(true);
+
+        String limits = ",'tenant_concurrency':1,'tenant_rate_starts':9,'tenant_rate_period_ms':1000";
+        JsonMap incoming = alice.item(alice.open("work", service + limits));
+        assertThat(incoming.text("tenant")).contains("7");
+        assertThat(alice.ask("jobs.cancel", job + ",'force':true").bool("changed"))
+                .contains(true);
+        assertThat(alice.ask("jobs.get", job).text("cancelled_by_name")).contains("Alice");
+
+        alice.ask("jobs.search", QUEUE);
+        String search = QUEUE + ",'tenant':'7','tags':{'doc':'1'},'limit':2";
+        JsonMap page = alice.ask("jobs.search", search);
+        assertThat(page.array("jobs")).hasSize(2);
+        JsonMap rest = alice.ask("jobs.search", search + ",'after':'" + page.requiredText("next") + "'");
+        assertThat(rest).isEqualTo(Json.object().with("jobs", Json.array(List.of())));
+        alice.ask("finish", "'stream':" + incoming.get("stream").orElseThrow());
+    }
+
     private static void flush(DescribedProgram alice, Gateway gateway) throws Exception {
         String service = QUEUE + ",'service':'flushed'";
         alice.ask("jobs.submit", service);
@@ -314,10 +350,10 @@ final class GatewayApiIT {
         assertThat(alice.item(output).text("text")).contains("hi");
 
         String spawn = stream + ",'children':[{'name':'a','service':'child'},{'name':'b','service':'nobody'}]";
-        alice.ask("children.spawn", spawn + ",'name':'list','announce':true,'more':false");
         String second = QUEUE + ","
                 + idOf((JsonMap)
                         alice.ask("children.spawn", spawn).array("children").get(1));
+        alice.ask("children.spawn", spawn + ",'name':'list','announce':true,'more':false");
         alice.ask("jobs.get", second);
         String join = ",'name':'join a','children':['a','b']";
         assertThat(alice.ask("children.join", stream + join).bool("asleep")).contains(true);
@@ -378,6 +414,35 @@ final class GatewayApiIT {
         alice.ask("rooms.upgrade", "'room':'plain'");
 
         assertThat(alice.ask("children.spawn", spawn).array("children")).hasSize(1);
+    }
+
+    /** Loses ended jobs to the trim of an old queue, and after its upgrade their contents to the budget of its archive. */
+    private static void loseJobs(DescribedProgram alice, TestNode node, Identity owner) throws Exception {
+        PlainQueues.create(node.client(owner), owner, "old", new HistoryPolicy(Duration.ofHours(1), 1 << 20), Map.of());
+        String room = "'room':'old'";
+        assertThat(alice.ask("jobs.stats", room).text("upgrade_advice")).isPresent();
+        Polling.everyMillis(10).await("a lost job", () -> {
+            endLargeJob(alice, room);
+            return alice.ask("jobs.search", room + ",'key':'none'").text("loss").isPresent();
+        });
+
+        alice.ask("rooms.upgrade_rules", room);
+
+        assertThat(alice.ask("jobs.stats", room).text("upgrade_advice")).isEmpty();
+        Polling.everyMillis(10).await("a lost content", () -> {
+            endLargeJob(alice, room);
+            return alice.ask("jobs.stats", room)
+                    .object("retention")
+                    .flatMap(retention -> retention.text("values_lost_until"))
+                    .isPresent();
+        });
+    }
+
+    private static void endLargeJob(DescribedProgram alice, String room) throws Exception {
+        byte[] incompressible = new byte[500_000];
+        ThreadLocalRandom.current().nextBytes(incompressible);
+        String job = ",'service':'nobody','data':'" + Base64.getEncoder().encodeToString(incompressible) + "'";
+        alice.ask("jobs.cancel", room + "," + idOf(alice.ask("jobs.submit", room + job)));
     }
 
     private static void waitForSpace(DescribedProgram alice) throws Exception {
@@ -473,7 +538,10 @@ final class GatewayApiIT {
                 .await(
                         "the pause",
                         () -> alice.ask("jobs.get", job).text("stuck").isPresent());
-        return nextJob(alice, work);
+        assertThat(alice.ask("jobs.accept_new_path", job).bool("changed")).contains(true);
+        String accepted = nextJob(alice, work);
+        assertThat(alice.ask("runs.past", accepted).bool("may_diverge")).contains(true);
+        return accepted;
     }
 
     /** Lets a job fail with a step that has an undo. A program without undos cannot take it forward, and one with them ends it. */
@@ -598,6 +666,7 @@ final class GatewayApiIT {
         alice.ask("rooms.allow", room + ",'members_may':'call'");
         alice.ask("members.allow", room + ",'may':'send','endpoint':'" + bob.nkey() + "'");
         alice.ask("members.list", room);
+        alice.ask("members.promote", room + ",'endpoint':'" + bob.nkey() + "'");
         alice.ask("members.remove", room + ",'endpoint':'" + bob.nkey() + "'");
         alice.ask("rooms.rekey", room);
         alice.ask("rooms.delete", room);

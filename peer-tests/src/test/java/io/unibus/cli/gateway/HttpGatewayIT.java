@@ -11,6 +11,7 @@ import io.unibus.cli.gateway.DescribedGateway.Events;
 import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.call.CallRequest;
+import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testsupport.HangLimit;
@@ -369,6 +370,33 @@ class HttpGatewayIT {
         assertThat(bob.ok("GET /rooms/queue/schedules").array("schedules")).containsExactly(schedule);
         assertThat(bob.ok("DELETE /rooms/queue/schedules/daily").bool("changed"))
                 .contains(true);
+    }
+
+    @Test
+    void jobsAreLabelledFoundAndPausedOverHttp() throws IOException {
+        bob.ok("POST /rooms", "{\"subject\":\"shop\",\"queue\":true}");
+        String submit = "POST /rooms/shop/jobs?service=mail&tenant=acme&tag=order=4711&tag=to:a,b=c&group=g";
+        String search = "GET /rooms/shop/job-search?tag=order=4711&since=2020-01-01T00:00:00Z";
+        JsonMap first = bob.ok(submit + "&debounce_ms=600000");
+        String job =
+                "/rooms/shop/jobs/" + bob.ok(submit + "&debounce_ms=600000").requiredText("id");
+
+        assertThat(first.object("tags"))
+                .contains(Json.object().with("order", "4711").with("to", "a,b=c"));
+        assertThat(bob.ok(search + "&state=delayed,cancelled").array("jobs")).hasSize(2);
+        assertThat(bob.ok(search + "&error=replaced").array("jobs"))
+                .map(found -> ((JsonMap) found).text("id"))
+                .containsExactly(first.text("id"));
+        for (String change : List.of(
+                "/rooms/shop/services/mail/pause",
+                job + "/run-now",
+                "/rooms/shop/services/mail/resume",
+                job + "/cancel?force")) {
+            assertThat(bob.ok("POST " + change).bool("changed")).as(change).contains(true);
+        }
+        for (String mistake : List.of("&tag=order=1", "&tag=plain", "&debounce_ms=1&delay_ms=1", "&if_busy=drop")) {
+            assertThat(bob.refusal(submit + mistake, "")).as(mistake).isEqualTo("400 invalid-params");
+        }
     }
 
     @Test
