@@ -102,7 +102,7 @@ final class HalfStoreIT {
         deleteTree(data.resolve("jetstream"));
 
         assertRefused(ExitCode.CONFIGURATION, "are missing from", "--no-histories");
-        for (String command : List.of("verify", "snapshot export DIR/all", "user revoke alice")) {
+        for (String command : List.of("verify", "snapshot export DIR/all", "user revoke alice --force")) {
             assertThat(run(command, ExitCode.CONFIGURATION).err()).contains("are missing from");
         }
         assertThat(directory.resolve("all")).doesNotExist();
@@ -125,7 +125,7 @@ final class HalfStoreIT {
 
     @Test
     void databaseFromBeforeARevocationIsRefusedUntilTheNoteIsDeleted() throws IOException {
-        run("user revoke alice", ExitCode.OK);
+        run("user revoke alice --force", ExitCode.OK);
         Files.copy(original.resolve("unibus.db"), data.resolve("unibus.db"), REPLACE_EXISTING);
 
         assertRefused(ExitCode.CONFIGURATION, "is older than the streams", "database.json");
