@@ -8,6 +8,7 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSignal;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.runtime.BoundedWaits;
@@ -132,9 +133,10 @@ final class SignalWaits {
                 step, new BinaryOutput().flag(false).number(incoming.attempt()).toBytes());
     }
 
-    /** Names the senders only under the second rules, since the members of earlier releases cannot read that form. */
+    /** Names the senders, unless members of earlier releases may read the label, or members find a question by it. */
     private SignalLabel labelOf(SignalWait wait) {
-        return log.host().hasSecondRules() ? SignalLabel.of(wait) : new SignalLabel(wait.name(), "");
+        boolean isAnswer = wait.name().startsWith(StoredQuestion.signalOf(""));
+        return log.host().hasSecondRules() && !isAnswer ? SignalLabel.of(wait) : new SignalLabel(wait.name(), "");
     }
 
     private boolean hears(SignalWait wait, Endpoint sender) {
