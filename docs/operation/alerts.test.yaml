@@ -236,6 +236,82 @@ tests:
             exp_annotations:
               summary: "The conversations of q take 85% of their space"
               description: "At 100 %, new turns fail, unless their agent drops the oldest. Delete conversations, or enlarge the queue with `unibus room resize`."
+  - name: the archive is told before it is full
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_archive_fullness_ratio{room="q"}', values: "0.85x2" }
+      - { series: 'unibus_queue_archive_fullness_ratio{room="roomy"}', values: "0.7x2" }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: UnibusArchiveNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q }
+            exp_annotations:
+              summary: "The archive of q is 85% full"
+              description: "At 100 %, ended jobs go before their age. `unibus job stats q` prints the `unibus room resize` that makes space."
+  - name: keys are told before they are refused
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_key_fullness_ratio{room="q"}', values: "0.85x2" }
+      - { series: 'unibus_queue_upgraded{room="q"}', values: "1x2" }
+      - { series: 'unibus_queue_key_fullness_ratio{room="roomy"}', values: "0.7x2" }
+      - { series: 'unibus_queue_upgraded{room="roomy"}', values: "1x2" }
+      - { series: 'unibus_queue_key_fullness_ratio{room="old"}', values: "0.9x2" }
+      - { series: 'unibus_queue_upgraded{room="old"}', values: "0x2" }
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: UnibusKeysNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q }
+            exp_annotations:
+              summary: "The memory for keys of q is 85% full"
+              description: "At 100 %, jobs with a new key are refused. `unibus job stats q` prints the `unibus room resize` that makes space."
+  - name: a loss is told for a day
+    interval: 1h
+    input_series:
+      - { series: 'unibus_queue_lost_until_time_seconds{room="q",what="jobs"}', values: "0 0 5000x30" }
+      - { series: 'unibus_queue_lost_until_time_seconds{room="q",what="values"}', values: "0x32" }
+    alert_rule_test:
+      - eval_time: 3h
+        alertname: UnibusEndedJobsLost
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, what: jobs }
+            exp_annotations:
+              summary: "The archive of q has lost jobs before their age"
+              description: "`unibus job stats q` names the loss and its cure. The alert ends a day after the last loss."
+      - eval_time: 27h
+        alertname: UnibusEndedJobsLost
+        exp_alerts: []
+  - name: a long pause is told in place of its backlog
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_paused{room="q",service="mail"}', values: "1x70" }
+      - { series: 'unibus_queue_oldest_waiting_seconds{room="q",service="mail"}', values: "0+60x70" }
+      - { series: 'unibus_queue_paused{room="q",service="brief"}', values: "0x50 1x20" }
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: UnibusServicePaused
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: mail }
+            exp_annotations:
+              summary: "mail in q has been paused for an hour"
+              description: "`unibus job stats q` says by whom, and `unibus job resume q mail` ends the pause."
+      - eval_time: 65m
+        alertname: UnibusQueueBacklog
+        exp_alerts: []
+  - name: a queue that stays old is told
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_upgraded{room="q"}', values: "0x1500" }
+      - { series: 'unibus_queue_upgraded{room="new"}', values: "0x600 1x900" }
+    alert_rule_test:
+      - eval_time: 25h
+        alertname: UnibusQueueNotUpgraded
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q }
+            exp_annotations:
+              summary: "q is from an earlier release, and drops ended jobs early"
+              description: "Once all its peers are upgraded, let an owner run `unibus room upgrade q`."
   - name: a file that is no longer written is told
     interval: 1m
     input_series:

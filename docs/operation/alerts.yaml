@@ -94,7 +94,7 @@ groups:
           summary: "No worker takes the waiting jobs of {{ $labels.service }} in {{ $labels.room }}"
           description: "Start a worker, or compare the service's name with those in `unibus job stats`."
       - alert: UnibusQueueBacklog
-        expr: unibus_queue_oldest_waiting_seconds > 900
+        expr: unibus_queue_oldest_waiting_seconds > 900 unless unibus_queue_paused == 1
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -138,6 +138,38 @@ groups:
         annotations:
           summary: "The conversations of {{ $labels.room }} take {{ $value | humanizePercentage }} of their space"
           description: "At 100 %, new turns fail, unless their agent drops the oldest. Delete conversations, or enlarge the queue with `unibus room resize`."
+      - alert: UnibusArchiveNearlyFull
+        expr: unibus_queue_archive_fullness_ratio > 0.8
+        labels: { severity: warning }
+        annotations:
+          summary: "The archive of {{ $labels.room }} is {{ $value | humanizePercentage }} full"
+          description: "At 100 %, ended jobs go before their age. `unibus job stats {{ $labels.room }}` prints the `unibus room resize` that makes space."
+      - alert: UnibusKeysNearlyFull
+        expr: unibus_queue_key_fullness_ratio > 0.8 and unibus_queue_upgraded == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "The memory for keys of {{ $labels.room }} is {{ $value | humanizePercentage }} full"
+          description: "At 100 %, jobs with a new key are refused. `unibus job stats {{ $labels.room }}` prints the `unibus room resize` that makes space."
+      - alert: UnibusEndedJobsLost
+        expr: delta(unibus_queue_lost_until_time_seconds[1d]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The archive of {{ $labels.room }} has lost {{ $labels.what }} before their age"
+          description: "`unibus job stats {{ $labels.room }}` names the loss and its cure. The alert ends a day after the last loss."
+      - alert: UnibusServicePaused
+        expr: unibus_queue_paused == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.service }} in {{ $labels.room }} has been paused for an hour"
+          description: "`unibus job stats {{ $labels.room }}` says by whom, and `unibus job resume {{ $labels.room }} {{ $labels.service }}` ends the pause."
+      - alert: UnibusQueueNotUpgraded
+        expr: unibus_queue_upgraded == 0
+        for: 1d
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.room }} is from an earlier release, and drops ended jobs early"
+          description: "Once all its peers are upgraded, let an owner run `unibus room upgrade {{ $labels.room }}`."
       - alert: UnibusQueueMetricsStale
         expr: time() - unibus_queue_stats_time_seconds > 600
         labels: { severity: warning }

@@ -82,10 +82,22 @@ async function failuresAreChangedByService(page) {
   await see(page, '#counts', /^0 failed/);
 }
 
+/** @param {Page} page */
+async function managerCancelsTheSuccessorOfAReplacedJob(page) {
+  await step('pause and replace');
+  await see(page, '#unserved', 'The service index is paused');
+  await page.locator('#job-rows tr').filter({ hasText: 'replaced' }).getByRole('link').click();
+  await page.locator('#job-facts div').filter({ hasText: 'Replaced by' }).getByRole('link').click();
+  await page.locator('#job-actions').getByRole('button', { name: 'Cancel' }).click();
+  await press(page, 'Cancel the job');
+  await see(page, '#job-facts', 'Cancelled by');
+}
+
 await withBrowser(async (open) => {
   const page = await open(process.argv[2]);
   await doneJobShowsItsStory(page);
   await jobWithoutWorkerSaysSo(page);
   await cancelSparesAJobThatWasNotCounted(page);
   await failuresAreChangedByService(page);
+  await managerCancelsTheSuccessorOfAReplacedJob(await open(process.argv[3]));
 });

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -31,8 +32,8 @@ final class CommandBackend implements ServiceBackend {
     private static final Logger log = LoggerFactory.getLogger(CommandBackend.class);
     private static final int PIECE_BYTES = 64 * 1024;
     static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Pattern TASK_VARIABLE = Pattern.compile(
-            "CALL_HEADER_.*|JOB_ID|JOB_ATTEMPT|" + AttemptSocket.VARIABLE + "|" + AttemptSocket.STEP_VARIABLE);
+    private static final Pattern TASK_VARIABLE = Pattern.compile("CALL_HEADER_.*|JOB_(ID|ATTEMPT|TENANT|TICK|TAG_.*)|"
+            + AttemptSocket.VARIABLE + "|" + AttemptSocket.STEP_VARIABLE);
 
     private final List<String> words;
     private final Duration outputTimeout;
@@ -160,15 +161,29 @@ final class CommandBackend implements ServiceBackend {
         environment.put("CALL_SERVICE", task.service());
         environment.put("CALLER_ENDPOINT", task.caller().nkey());
         environment.put("CALLER_NAME", task.callerName().map(MemberName::value).orElse(""));
-        task.headers()
-                .forEach((name, value) -> environment.put(
-                        "CALL_HEADER_" + name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_"), value));
+        task.headers().forEach((name, value) -> environment.put(variableOf("CALL_HEADER_", name), value));
         socket.ifPresent(
                 open -> environment.put(AttemptSocket.VARIABLE, open.path().toString()));
         task.job().ifPresent(attempt -> {
             environment.put("JOB_ID", attempt.id());
             environment.put("JOB_ATTEMPT", Integer.toString(attempt.attempt()));
+            environment.put("JOB_TENANT", requireNoNul(attempt.tenant().orElse("")));
+            environment.put("JOB_TICK", attempt.tick().map(Instant::toString).orElse(""));
+            attempt.tags().forEach((name, value) -> environment.put(variableOf("JOB_TAG_", name), requireNoNul(value)));
         });
+    }
+
+    private static String variableOf(String prefix, String name) {
+        return prefix + name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_");
+    }
+
+    private static String requireNoNul(String value) {
+        if (value.indexOf(0) >= 0) {
+            throw new CallException(
+                    HttpBackend.BAD_REQUEST,
+                    "its tenant or a tag has the character NUL, which no variable can hold: submit it without that");
+        }
+        return value;
     }
 
     /** Copies the body. Leaves the input open after a failure, or the command would take a part of the body for all of it. */

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Turns a task into the request of {@code serve --http}. */
 final class TaskRequests {
@@ -92,6 +93,14 @@ final class TaskRequests {
         task.job().ifPresent(attempt -> {
             fields.add(new HttpField("Job-Id", attempt.id()));
             fields.add(new HttpField("Job-Attempt", Integer.toString(attempt.attempt())));
+            attempt.tenant().ifPresent(name -> fields.add(new HttpField("Job-Tenant", HttpField.percentEncoded(name))));
+            attempt.tick().ifPresent(tick -> fields.add(new HttpField("Job-Tick", tick.toString())));
+            if (!attempt.tags().isEmpty()) {
+                String query = attempt.tags().entrySet().stream()
+                        .map(tag -> tag.getKey() + "=" + HttpField.percentEncoded(tag.getValue()))
+                        .collect(Collectors.joining("&"));
+                fields.add(new HttpField("Job-Tags", query));
+            }
         });
         return fields;
     }

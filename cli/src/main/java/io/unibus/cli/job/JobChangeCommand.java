@@ -4,28 +4,33 @@ import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.ConfirmationPrompt;
-import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.inspect.JobChange;
-import io.unibus.client.internal.inspect.JobSelection;
+import io.unibus.client.internal.inspect.QueueAdmin;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobDetails.UndoState;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExitCodeGenerator;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A command that changes jobs of a queue. A job that cannot be changed is reported, and does not hold up the others. */
 abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGenerator {
     private static final String WHO =
-            "Only a job's submitter and the owners of the queue may do this. The exit code is 1 if a chosen job is left out.";
+            "Only a job's submitter and the managers of its service may do this. The exit code is 1 if a chosen job is left out.";
     private static final String ASKS =
             "With --state or --service, it counts the jobs, and asks before it changes them. ";
+    private static final Set<String> REFUSALS_OF_ONE_JOB = Set.of(
+            "job-not-yours", "job-ambiguous", "job-is-child", "job-undone", "right-missing", "queue-not-upgraded");
 
     @Parameters(
             index = "1..*",
@@ -40,21 +45,17 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
     @Mixin
     private final ConfirmationPrompt confirmation = new ConfirmationPrompt();
 
-    private final JobChange kind;
-    private final String pastTense;
     private ExitCode exitCode = ExitCode.OK;
 
-    JobChangeCommand(JobChange kind, String pastTense) {
-        this.kind = kind;
-        this.pastTense = pastTense;
-    }
+    /** Returns the changes that it makes to jobs in different states. The first applies unless a state is given. */
+    abstract List<JobChange> changes();
 
     /** Changes a job, and returns what has become of it. */
-    abstract String change(JobHandle job);
+    abstract String change(JobQueue jobs, JobHandle job);
 
     @Override
     protected final void run(Identity identity, ControlPlaneClient client) {
-        filter.check(spec, kind, !ids.isEmpty());
+        filter.check(spec, changes(), !ids.isEmpty());
         if (ids.isEmpty()) {
             withJobs(identity, this::changeAll);
         } else {
@@ -63,57 +64,26 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
     }
 
     private void changeAll(JobQueue jobs) {
-        JobSelection chosen = filter.select(jobs, kind);
+        List<BulkChange> counted = filter.chosenAmong(changes()).stream()
+                .map(kind -> BulkChange.count(jobs, filter, kind, notices()::tell, this::report))
+                .toList();
         filter.doubtIn(jobs).ifPresent(notices()::tell);
-        reportLeftOut(chosen.notPermitted(), "only an owner, or a submitter who still has the right, can change a job");
-        reportLeftOut(chosen.strandedChildren(), "a child is retried only with its root job");
-        if (kind != JobChange.RETRY && chosen.count() > 0) {
-            confirm(chosen);
+        for (BulkChange change : counted) {
+            if (change.warn(err())) {
+                confirmation.require(err(), "Go on?");
+            }
         }
-        AtomicInteger changed = new AtomicInteger();
-        try {
-            changed.set(chosen.apply(changed::set));
-        } catch (ClientException e) {
-            notices()
-                    .tell(pastTense + " at least " + changed + " of " + filter.describe(chosen.count(), kind)
-                            + ": repeat the command for the rest");
-            throw e;
-        }
-        out().println(pastTense + " " + filter.describe(changed.get(), kind));
-        reportLeftOut(chosen.count() - changed.get(), "the state has changed since the count");
-    }
-
-    private void confirm(JobSelection chosen) {
-        err().println("This will " + spec.name() + " " + filter.describe(chosen.count(), kind)
-                + ", and cannot be undone."
-                + (chosen.ofOthers() > 0 ? " Submitted by other members: " + chosen.ofOthers() + "." : "")
-                + (chosen.descendants() > 0
-                        ? " Further children that go with them: " + chosen.descendants() + "."
-                        : ""));
-        if (filter.phasesFor(kind).contains(JobPhase.DELAYED)) {
-            err().println("Delayed jobs include those that wait for an answer, a signal or children.");
-        }
-        err().flush();
-        confirmation.require(err(), "Go on?");
-    }
-
-    private void reportLeftOut(int count, String reason) {
-        if (count > 0) {
-            report(count + (count == 1 ? " job is" : " jobs are") + " left out: " + reason);
-        }
+        counted.forEach(change -> change.apply(out()));
     }
 
     private void changeOrReport(JobQueue jobs, String id) {
         try {
             JobHandle job = find(jobs, id);
-            out().println("job " + job.id() + " " + change(job));
+            out().println("job " + job.id() + " " + change(jobs, job));
         } catch (FatalException e) {
             report(e.getMessage());
         } catch (ProblemException e) {
-            if (!e.hasCode("job-not-yours")
-                    && !e.hasCode("job-ambiguous")
-                    && !e.hasCode("job-is-child")
-                    && !e.hasCode("right-missing")) {
+            if (REFUSALS_OF_ONE_JOB.stream().noneMatch(e::hasCode)) {
                 throw e;
             }
             report("job " + id + ": " + e.detail() + " (" + e.code() + ")");
@@ -138,7 +108,11 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
     @Command(
             name = "cancel",
             preprocessor = PhaseArguments.class,
-            description = {"Cancel jobs that wait or run.", "", ASKS + WHO},
+            description = {
+                "Cancel jobs that wait or run.",
+                "",
+                "If a job's steps have undos, it ends when a worker has run those. " + ASKS + WHO
+            },
             footer = {
                 "",
                 "Examples:",
@@ -146,21 +120,42 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
                 "  unibus job cancel team.jobs --state waiting,delayed --service mail"
             })
     static final class Cancel extends JobChangeCommand {
-        Cancel() {
-            super(JobChange.CANCEL, "cancelled");
+        @Option(names = "--force", description = "Skip the undos, so that the effects of the steps stay. Only for managers.")
+        private boolean force;
+
+        @Override
+        List<JobChange> changes() {
+            return List.of(force ? JobChange.FORCE_CANCEL : JobChange.CANCEL);
         }
 
         @Override
-        String change(JobHandle job) {
-            boolean isAccepted = job.cancel();
-            JobPhase phase = job.details().phase();
-            if (phase == JobPhase.CANCELLED) {
-                return "is cancelled";
+        String change(JobQueue jobs, JobHandle job) {
+            QueueAdmin admin = QueueAdmin.of(jobs);
+            boolean skipsUndos = force && admin.hasUndos(job.id());
+            boolean isAccepted = force ? job.forceCancel() : job.cancel();
+            boolean hasUndos = !force && admin.hasUndos(job.id());
+            JobDetails now = job.details();
+            if (now.replacedBy().isPresent()) {
+                throw refusal(job, "cancel job " + now.replacedBy().get() + ", which has taken its place");
             }
-            if (!isAccepted || phase == JobPhase.DONE) {
+            if (now.phase() != JobPhase.CANCELLED && (!isAccepted || now.phase() == JobPhase.DONE)) {
                 throw refusal(job, "it has ended before it could be cancelled");
             }
-            return "is cancelled as soon as its handler has stopped";
+            if (now.undo().isPresent() && !force) {
+                return outcomeOf(job, now, now.undo().get());
+            }
+            return (now.phase() == JobPhase.CANCELLED ? "is cancelled" : "is cancelled as soon as its handler has stopped")
+                    + (hasUndos ? ", and a worker then undoes its steps" : "")
+                    + (skipsUndos ? ", and its undos are skipped" : "");
+        }
+
+        private String outcomeOf(JobHandle job, JobDetails now, UndoState undo) {
+            String cause = now.isCancelling() || now.phase() == JobPhase.CANCELLED ? "is cancelled" : "has failed";
+            return switch (undo) {
+                case UNDOING -> cause + ", and a worker now undoes its steps";
+                case UNDONE -> cause + ", and its steps are undone";
+                case FAILED -> throw refusal(job, commandText("retry", job.id()) + " goes on undoing");
+            };
         }
     }
 
@@ -168,27 +163,76 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
             name = "retry",
             preprocessor = PhaseArguments.class,
             description = {
-                "Give failed jobs all their attempts again.",
+                "Give failed jobs all their attempts again, or run delayed jobs now.",
                 "",
-                "A job keeps its id, its steps and its errors. " + WHO
+                "A job keeps its id, its steps and its errors. If an undo has failed, it goes on undoing. --service"
+                        + " alone chooses the failed jobs. --state delayed asks first, and leaves out the jobs that sleep"
+                        + " or wait for something. " + WHO
             },
             footer = {
                 "",
                 "Examples:",
                 "  unibus job retry team.jobs 3fa9c1 77b02e",
-                "  unibus job retry team.jobs --state failed --service mail"
+                "  unibus job retry team.jobs --state failed --service mail",
+                "  unibus job retry team.jobs --state delayed --service mail"
             })
     static final class Retry extends JobChangeCommand {
-        Retry() {
-            super(JobChange.RETRY, "retried");
+        static final String SLEEP_GOES_ON = "a job that sleeps, waits for something or is stuck would only wait again";
+
+        @Override
+        List<JobChange> changes() {
+            return List.of(JobChange.RETRY, JobChange.RUN_NOW);
         }
 
         @Override
-        String change(JobHandle job) {
-            if (!job.retry()) {
-                throw refusal(job, "only a failed job that the queue still keeps can be retried");
+        String change(JobQueue jobs, JobHandle job) {
+            JobDetails before = job.details();
+            if (before.stuck().isPresent()) {
+                throw refusal(job, "deploy its earlier handler, or see `unibus job unstick --help`");
             }
-            return "waits for a worker again";
+            if (before.phase() == JobPhase.DELAYED) {
+                if (!job.runNow() && job.details().phase() == JobPhase.DELAYED) {
+                    throw refusal(job, SLEEP_GOES_ON);
+                }
+                return "is no longer delayed";
+            }
+            if (!job.retry()) {
+                throw refusal(job, "only a delayed job, or a failed one that the queue still keeps, can be retried");
+            }
+            return before.undo().equals(Optional.of(UndoState.FAILED))
+                    ? "waits for a worker, which goes on undoing its steps"
+                    : "waits for a worker again";
+        }
+    }
+
+    @Command(
+            name = "unstick",
+            preprocessor = PhaseArguments.class,
+            description = {
+                "Let stuck jobs take the new path of their handler.",
+                "",
+                "A job is stuck if a changed handler no longer reaches its stored steps. It then runs the new steps,"
+                        + " and the effects of the old ones stay. Check first that no effect can happen twice. " + ASKS
+                        + "Only the managers of a job's service may do this. The exit code is 1 if a chosen job is left out."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  unibus job unstick team.jobs 3fa9c1",
+                "  unibus job unstick team.jobs --service order"
+            })
+    static final class Unstick extends JobChangeCommand {
+        @Override
+        List<JobChange> changes() {
+            return List.of(JobChange.ACCEPT_NEW_PATH);
+        }
+
+        @Override
+        String change(JobQueue jobs, JobHandle job) {
+            if (!job.acceptNewPath()) {
+                throw refusal(job, "it is not stuck now. If a worker is trying it again, repeat this command");
+            }
+            return "goes on with the new path of its handler";
         }
     }
 
@@ -203,12 +247,13 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
                 "  unibus job forget team.jobs --state failed"
             })
     static final class Forget extends JobChangeCommand {
-        Forget() {
-            super(JobChange.FORGET, "forgot");
+        @Override
+        List<JobChange> changes() {
+            return List.of(JobChange.FORGET);
         }
 
         @Override
-        String change(JobHandle job) {
+        String change(JobQueue jobs, JobHandle job) {
             if (!job.forget()) {
                 throw refusal(job, "only a failed job that the queue still keeps can be forgotten");
             }

@@ -37,34 +37,43 @@ final class JobFilter {
     private @Nullable String service;
 
     /** Refuses a command unless either its ids or this filter say which jobs it means. */
-    void check(CommandSpec spec, JobChange change, boolean hasIds) {
-        problemOf(spec, change, hasIds).ifPresent(problem -> {
+    void check(CommandSpec spec, List<JobChange> changes, boolean hasIds) {
+        Set<JobPhase> possible = EnumSet.noneOf(JobPhase.class);
+        changes.forEach(change -> possible.addAll(change.phases()));
+        problemOf(spec, possible, hasIds).ifPresent(problem -> {
             throw new ParameterException(spec.commandLine(), problem);
         });
         StateArgument.warnOfDoubts(spec);
     }
 
-    private Optional<String> problemOf(CommandSpec spec, JobChange change, boolean hasIds) {
+    private Optional<String> problemOf(CommandSpec spec, Set<JobPhase> possible, boolean hasIds) {
         boolean isGiven = service != null || !phases.isEmpty();
         if (hasIds) {
             return isGiven
                     ? Optional.of("ids and --state or --service both choose jobs: give either")
                     : Optional.empty();
         }
-        String rule = "--state: it must be " + namesOf(change.phases());
+        String rule = "--state: it must be " + namesOf(possible);
         // Taken for a state directory, a mistyped state would widen the change to all states.
         if (spec.findOption("--state").originalStringValues().stream()
                 .anyMatch(value -> !new StateArgument(value).isPath())) {
             return Optional.of(
                     rule + ". Write a state directory as ./DIR, and use --phase if one has the name of a state");
         }
-        if (!change.phases().containsAll(phases)
+        if (!possible.containsAll(phases)
                 || (phases.isEmpty() && spec.commandLine().getParseResult().hasMatchedOption("--phase"))) {
             return Optional.of(rule);
         }
         return isGiven
                 ? Optional.empty()
                 : Optional.of("give the room and then the ids of jobs, or choose them with --state or --service");
+    }
+
+    /** Returns those of a command's changes that the states ask for, or the first if no state is given. */
+    List<JobChange> chosenAmong(List<JobChange> changes) {
+        return phases.isEmpty()
+                ? changes.subList(0, 1)
+                : changes.stream().filter(change -> !phasesFor(change).isEmpty()).toList();
     }
 
     JobSelection select(JobQueue jobs, JobChange change) {
@@ -94,12 +103,15 @@ final class JobFilter {
 
     /** Returns words like "2 failed jobs of mail". */
     String describe(int count, JobChange change) {
-        return count + " " + namesOf(phasesFor(change)) + (count == 1 ? " job" : " jobs")
+        String kind = change == JobChange.ACCEPT_NEW_PATH ? "stuck" : namesOf(phasesFor(change));
+        return count + " " + kind + (count == 1 ? " job" : " jobs")
                 + (service == null ? "" : " of " + PrintableText.of(service));
     }
 
     Set<JobPhase> phasesFor(JobChange change) {
-        return phases.isEmpty() ? change.phases() : EnumSet.copyOf(phases);
+        Set<JobPhase> chosen = EnumSet.copyOf(change.phases());
+        chosen.removeIf(phase -> !phases.isEmpty() && !phases.contains(phase));
+        return chosen;
     }
 
     private static String namesOf(Set<JobPhase> some) {

@@ -3,6 +3,7 @@ package io.unibus.cli.job;
 import io.unibus.cli.call.StandardInput;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.HeaderOption;
+import io.unibus.cli.options.TagArguments;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that {@code job submit} and {@code job schedule} share. */
+/** The options that {@code job submit}, {@code job schedule} and {@code job spawn} share. */
 final class JobOptions {
     static final String TOO_LONG = "a line has at most " + JobRequest.MAX_BYTES + " bytes: submit it without --lines";
 
@@ -37,6 +38,18 @@ final class JobOptions {
     private @Nullable String group;
 
     @Option(
+            names = "--tenant",
+            paramLabel = "NAME",
+            description = "The customer whose job this is. Tenants take fair turns, and children inherit theirs.")
+    private @Nullable String tenant;
+
+    @Option(
+            names = "--tag",
+            paramLabel = "NAME=VALUE",
+            description = "A tag by which `unibus job list` finds the job and its children. Can be repeated.")
+    private List<String> tags = List.of();
+
+    @Option(
             names = "--time-limit",
             paramLabel = "TIME",
             converter = TimeConverters.ToDuration.class,
@@ -47,8 +60,7 @@ final class JobOptions {
             names = "--attempts",
             paramLabel = "N",
             converter = ArgumentConverters.ToCount.class,
-            description =
-                    "How often the job is tried. Outside a queue, only a lost worker leads to another attempt. Default: 5.")
+            description = "How often the job is tried. Default: 5.")
     private @Nullable Long attempts;
 
     @Option(
@@ -78,11 +90,15 @@ final class JobOptions {
     JobRequest requestTo(String service) {
         JobRequest request = JobRequest.to(service).priority(priority);
         request = group == null ? request : request.group(group);
+        request = tenant == null ? request : request.tenant(tenant);
         request = timeLimit == null ? request : request.timeLimit(timeLimit);
         request = attempts == null ? request : request.attempts((int) Math.min(attempts, Integer.MAX_VALUE));
         request = backoff == null ? request : request.backoff(backoff);
         request = lease == null ? request : request.lease(lease);
         request = inlineLimit == null ? request : request.inlineLimit(inlineLimit);
+        for (Map.Entry<String, String> tag : TagArguments.parse(tags).entrySet()) {
+            request = request.tag(tag.getKey(), tag.getValue());
+        }
         for (Map.Entry<String, String> header : headers.entries()) {
             request = request.header(header.getKey(), header.getValue());
         }

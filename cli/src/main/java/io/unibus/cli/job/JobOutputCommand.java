@@ -36,6 +36,8 @@ final class JobOutputCommand extends JobRoomCommand {
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
-        withJobs(identity, jobs -> explaining(jobs, find(jobs, id), job -> printOutput(job, timeout, json.isSet())));
+        withJobs(
+                identity,
+                jobs -> explaining(jobs, find(jobs, id), job -> printOutput(jobs, job, timeout, json.isSet())));
     }
 }

@@ -7,6 +7,7 @@ import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
 import io.unibus.gateway.view.JobViews;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus job schedule team.jobs weekly --cron '0 9 * * MON' --zone Europe/Berlin report sales"
+            "  unibus job schedule team.jobs weekly --cron '0 9 * * MON' --zone Europe/Berlin report sales",
+            "  unibus job schedule team.jobs sync --cron '* * * * *' --if-busy skip sync all"
         })
 final class JobScheduleCommand extends JobRoomCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name of the schedule.")
@@ -63,6 +65,13 @@ final class JobScheduleCommand extends JobRoomCommand {
             description = "The time zone of the line, like Europe/Berlin. Default: UTC.")
     private ZoneId zone = ZoneId.of("UTC");
 
+    @Option(
+            names = "--if-busy",
+            paramLabel = "CHOICE",
+            converter = IfBusyConverter.class,
+            description = "With skip, leave out a tick while the last job is open. Default: wait, so each tick makes a job.")
+    private IfBusy ifBusy = IfBusy.WAIT;
+
     @Mixin
     private final EmptyOption empty = new EmptyOption();
 
@@ -74,7 +83,7 @@ final class JobScheduleCommand extends JobRoomCommand {
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
-        JobRequest bare = jobOptions.requestTo(service);
+        JobRequest bare = jobOptions.requestTo(service).ifBusy(ifBusy);
         if (empty.appliesTo(words)) {
             store(identity, bare);
         } else {

@@ -16,7 +16,8 @@ import picocli.CommandLine.ParameterException;
 /** {@code unibus job stats}: counts the jobs of a queue. */
 @Command(
         name = "stats",
-        description = "Count the jobs of each service, and show why they wait and what holds the space.",
+        description =
+                "Count the jobs of each service, and show why they wait, what holds the space, and how long ended jobs stay.",
         footer = {"", "Examples:", "  unibus job stats team.jobs", "  unibus job stats team.jobs --prometheus"})
 final class JobStatsCommand extends JobRoomCommand {
     private static final double NEARLY_FULL = 0.8;

@@ -4,9 +4,12 @@ import io.unibus.cli.value.TypedDuration;
 import io.unibus.client.call.ServiceOffer.StartRate;
 import io.unibus.protocol.internal.time.TypedTime;
 import io.unibus.protocol.internal.time.TypedZone;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -53,6 +56,26 @@ public final class TimeConverters {
         @Override
         public Instant convert(String text) {
             return parseTime(text, ZoneId.systemDefault());
+        }
+    }
+
+    /** Reads an age like {@code 2d}, a date, or a time like {@link ToInstant}. */
+    public static final class ToPastInstant implements ITypeConverter<Instant> {
+        @Override
+        public Instant convert(String text) {
+            return parsePast(text, Clock.system(ZoneId.systemDefault()));
+        }
+    }
+
+    static Instant parsePast(String text, Clock clock) {
+        if (text.contains(":")) {
+            return parseTime(text, clock.getZone());
+        }
+        try {
+            return LocalDate.parse(text.strip()).atStartOfDay(clock.getZone()).toInstant();
+        } catch (DateTimeParseException e) {
+            String expected = "an age like 30m or 2d, a date like 2030-01-31, or a time like 2030-01-31T09:00";
+            return clock.instant().minus(ArgumentConverters.parseDuration(text, expected));
         }
     }
 

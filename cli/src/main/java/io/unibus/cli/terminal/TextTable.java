@@ -7,7 +7,7 @@ import java.util.List;
 
 /** A table as plain text, each column as wide as its widest cell. */
 public final class TextTable {
-    private static final int GAP = 2;
+    static final int GAP = 2;
     /** The width below which no column is shortened. */
     private static final int LEAST_WIDTH = 9;
 

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.call.ServiceOffer.StartRate;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class TimeConvertersTest {
     private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
+    private static final Clock NOON = Clock.fixed(Instant.parse("2030-02-02T12:00:00Z"), BERLIN);
 
     @ParameterizedTest
     @ValueSource(
@@ -80,5 +83,22 @@ final class TimeConvertersTest {
     @CsvSource({"utc, UTC", "europe/berlin, Europe/Berlin", "+0100, +01:00"})
     void zoneGetsItsCanonicalName(String text, String id) {
         assertThat(new TimeConverters.ToZone().convert(text).getId()).isEqualTo(id);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "2d, 2030-01-31T12:00:00Z",
+        "1h30m, 2030-02-02T10:30:00Z",
+        "2030-01-31, 2030-01-30T23:00:00Z",
+        "2030-01-31T09:00, 2030-01-31T08:00:00Z"
+    })
+    void pastIsAnAgeADateOrATime(String text, String time) {
+        assertThat(TimeConverters.parsePast(text, NOON)).isEqualTo(time);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "yesterday", "2030-02-30", "-2d"})
+    void refusedPastNamesItsForms(String text) {
+        assertThatThrownBy(() -> TimeConverters.parsePast(text, NOON)).hasMessageContaining("an age like 30m or 2d");
     }
 }

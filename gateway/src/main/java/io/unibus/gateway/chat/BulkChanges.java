@@ -10,16 +10,17 @@ import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JsonViews;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /** Changes many jobs in two requests, so that a confirmation covers only the jobs that were counted for it. Thread-safe. */
 final class BulkChanges {
     private static final int MAX_KEPT = 4;
+    private static final List<JobChange> OFFERED = List.of(JobChange.RETRY, JobChange.FORGET, JobChange.CANCEL);
 
     private final AtomicLong lastNumber = new AtomicLong();
     private final Map<Long, JobSelection> selections = new ConcurrentHashMap<>();
@@ -28,8 +29,8 @@ final class BulkChanges {
     JsonMap select(JobQueue queue, JsonMap params) {
         JobSelection jobs = QueueAdmin.of(queue)
                 .select(
-                        constant(JobChange.values(), params, "change"),
-                        Set.of(constant(JobPhase.values(), params, "phase")),
+                        constant(OFFERED, params, "change"),
+                        Set.of(constant(List.of(JobPhase.values()), params, "phase")),
                         params.text("service").filter(name -> !name.isEmpty()));
         long number = lastNumber.incrementAndGet();
         selections.put(number, jobs);
@@ -40,7 +41,9 @@ final class BulkChanges {
                 .with("of_others", jobs.ofOthers())
                 .with("descendants", jobs.descendants())
                 .with("not_permitted", jobs.notPermitted())
-                .with("stranded_children", jobs.strandedChildren());
+                .with("stranded_children", jobs.strandedChildren())
+                .with("unaffected", jobs.unaffected())
+                .with("with_undos", jobs.withUndos());
     }
 
     /** Applies a selection once, and returns the number of jobs that it has {@code changed}. */
@@ -61,9 +64,9 @@ final class BulkChanges {
         }
     }
 
-    private static <T extends Enum<T>> T constant(T[] constants, JsonMap params, String field) {
+    private static <T extends Enum<T>> T constant(List<T> constants, JsonMap params, String field) {
         String word = params.requiredText(field);
-        return Stream.of(constants)
+        return constants.stream()
                 .filter(constant -> JsonViews.word(constant).equals(word))
                 .findFirst()
                 .orElseThrow(() -> GatewayException.invalidParams("the field " + field + " cannot be " + word));

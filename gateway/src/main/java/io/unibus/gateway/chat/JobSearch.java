@@ -156,19 +156,19 @@ record JobSearch(String phase, String service, String text, int offset, int limi
         JsonMap view = JobViews.job(job);
         List<Json> errors = view.array("errors");
         List<Json> children = new ArrayList<>();
-        JsonMap counts = Json.object();
+        JsonMap phases = Json.object();
         for (JobPhase phase : CHILD_ORDER) {
             String word = JsonViews.word(phase);
             List<Json> ofPhase = view.array("children").stream()
                     .filter(child -> ((JsonMap) child).requiredText("phase").equals(word))
                     .toList();
             ofPhase.stream().limit(MAX_FOLDED - children.size()).forEach(children::add);
-            counts = counts.with(word, ofPhase.size());
+            phases = phases.with(word, ofPhase.size());
         }
         return view.without("steps")
                 .without("signals")
                 .with("children", Json.array(children))
-                .with("child_counts", counts)
+                .with("child_phases", phases)
                 .with("errors", Json.array(errors.subList(Math.max(0, errors.size() - 1), errors.size())));
     }
 }

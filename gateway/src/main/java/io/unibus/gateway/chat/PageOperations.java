@@ -66,6 +66,7 @@ final class PageOperations {
                 "queue.obstacle",
                 inRoom((room, params) -> QueueReports.obstacle(room.jobs(), params.requiredText("id"))));
         own.put("queue.health", inTurn((room, params) -> QueueReports.health(room.jobs())));
+        own.put("queue.managed", inRoom((room, params) -> QueueReports.managed(room.jobs())));
         own.put("queue.select", inTurn((room, params) -> changes.select(room.jobs(), params)));
         own.put("queue.apply", inRoom((room, params) -> changes.apply(params.requiredInteger("selection"))));
         own.put("queue.conversations", inRoom((room, params) -> ConversationReports.latest(room.jobs())));

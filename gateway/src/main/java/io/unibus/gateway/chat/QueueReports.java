@@ -32,6 +32,11 @@ final class QueueReports {
                 .orElse(Json.object());
     }
 
+    /** Returns the {@code services} whose jobs this member may change, whoever has submitted them. */
+    static JsonMap managed(JobQueue queue) {
+        return Json.object().with("services", JsonViews.list(QueueAdmin.of(queue).managedServices(), Json::of));
+    }
+
     static JsonMap health(JobQueue queue) {
         QueueAdmin admin = QueueAdmin.of(queue);
         return Json.object()

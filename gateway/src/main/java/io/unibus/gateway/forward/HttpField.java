@@ -39,10 +39,14 @@ public record HttpField(String name, String value) {
     /** Returns the fields that tell a server who calls. The name is percent-encoded. */
     public static List<HttpField> ofCaller(Endpoint caller, Optional<MemberName> name) {
         HttpField endpoint = new HttpField("Caller-Endpoint", caller.nkey());
-        return name.map(signed -> URLEncoder.encode(signed.value(), StandardCharsets.UTF_8)
-                        .replace("+", "%20"))
+        return name.map(signed -> percentEncoded(signed.value()))
                 .map(encoded -> List.of(endpoint, new HttpField("Caller-Name", encoded)))
                 .orElse(List.of(endpoint));
+    }
+
+    /** Returns any text in a form that the value of a field can hold. */
+    public static String percentEncoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Removes the fields that concern only one connection, including those that {@code Connection} names. */

@@ -55,13 +55,15 @@ async function run(queue, change, scope, status) {
   const apply = async () => {
     const changed = await queue.apply(jobs);
     const skipped = remark(jobs.count - changed, (some) => `${some} had changed meanwhile.`);
-    status.replaceChildren(`${past} ${jobsIn(changed, scope)}.${skipped}${leftOut(jobs)}`);
+    const undone = remark(change === 'retry' ? jobs.unaffected : 0, (some) => `This leaves out ${some} whose steps are undone.`);
+    status.replaceChildren(`${past} ${jobsIn(changed, scope)}.${skipped}${leftOut(jobs)}${undone}`);
   };
   if (!effect || jobs.count === 0) return apply();
   const reach = [
     scope.phase === 'delayed' ? ' Delayed jobs include those that wait for an answer or a signal.' : '',
     remark(jobs.of_others, (some) => `This includes ${some} of other members.`),
     remark(jobs.descendants, (some) => `It also reaches their children: ${some}.`),
+    remark(jobs.with_undos, (some) => `A worker then undoes the steps of ${some}.`),
   ].join('');
   confirmAction(`${verb} ${jobsIn(jobs.count, scope)}?`, effect + reach + leftOut(jobs), `${verb} ${counted(jobs.count, 'job')}`, apply);
 }

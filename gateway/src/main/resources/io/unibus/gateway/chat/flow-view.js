@@ -4,7 +4,7 @@ import { button, el, routeLink } from './dom.js';
 import { exactLabel } from './exact-text.js';
 
 /** @import { Room } from './room.js' */
-/** @import { ChildInfo, Job } from './types.js' */
+/** @import { ChildCounts, ChildInfo, Job } from './types.js' */
 
 /** The phases that most need attention come first, as in JobSearch.java. */
 const CHILD_ORDER = ['failed', 'delayed', 'running', 'waiting', 'cancelled', 'done'];
@@ -37,6 +37,15 @@ function summary(counts) {
 }
 
 /**
+ * Returns the counts of all children. The phases are known only if the job lists each child.
+ * @param {Record<string, number>} phases those of the listed children
+ * @param {ChildCounts} [all]
+ * @returns {Record<string, number>}
+ */
+const countsOf = (phases, all) =>
+  all && all.total > totalOf(phases) ? { 'failed or cancelled': all.failed, open: all.open, done: all.done } : phases;
+
+/**
  * @param {Room} room
  * @param {ChildInfo[]} children
  */
@@ -58,12 +67,14 @@ function childList(room, children) {
 /**
  * @param {Room} room
  * @param {ChildInfo[]} children
+ * @param {ChildCounts} [all]
  */
-export function allChildren(room, children) {
+export function allChildren(room, children, all) {
   const groups = CHILD_ORDER.map((phase) => ({ phase, members: children.filter((child) => child.phase === phase) }));
   const counts = Object.fromEntries(groups.map(({ phase, members }) => [phase, members.length]));
   const sorted = groups.flatMap(({ members }) => members);
-  return [el('p', 'hint', summary(counts)), childList(room, sorted)];
+  const cut = all && all.total > children.length ? `. Only ${children.length.toLocaleString()} are listed.` : '';
+  return [el('p', 'hint', summary(countsOf(counts, all)) + cut), childList(room, sorted)];
 }
 
 /**
@@ -71,13 +82,14 @@ export function allChildren(room, children) {
  * @param {Room} room
  * @param {Job} job
  */
-export function foldedChildren(room, { id, children = [], child_counts = {} }) {
+export function foldedChildren(room, { id, children = [], child_phases = {}, child_counts }) {
   if (children.length === 0) return [];
   const isOpen = room.queue.unfolded.has(id);
-  const toggle = button(child_counts.failed ? 'link fold failed' : 'link fold', summary(child_counts), () => room.queue.toggleFold(id));
+  const counts = countsOf(child_phases, child_counts);
+  const toggle = button(child_phases.failed ? 'link fold failed' : 'link fold', summary(counts), () => room.queue.toggleFold(id));
   toggle.ariaExpanded = String(isOpen);
   if (!isOpen) return [toggle];
-  const rest = totalOf(child_counts) - children.length;
+  const rest = totalOf(counts) - children.length;
   const list = childList(room, children);
   if (rest > 0) list.append(el('li', '', routeLink({ room: room.info.room_id, job: id }, `${rest.toLocaleString()} more`)));
   return [toggle, list];

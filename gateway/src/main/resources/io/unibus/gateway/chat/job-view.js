@@ -18,6 +18,12 @@ import { showStory } from './story-view.js';
 /** The first line that a worker stores of a foreign exception, unless it is told otherwise. */
 const CLASS_ONLY = /^(the handler has failed with )?[\w.$]+(\n|$)/;
 
+const UNDO_WORDS = {
+  undoing: 'A worker must undo its steps before it ends.',
+  undone: 'Its steps are undone, and it never runs again.',
+  failed: 'An undo has failed. A retry goes on undoing.',
+};
+
 /** @param {FailedAttempt | undefined} error */
 export const withoutFrames = (error) => error?.message.replace(/\n {2}at .*/g, '') ?? '';
 
@@ -27,39 +33,38 @@ export const shortId = (job) => job.id.slice(0, 8);
 /** @param {Job} job */
 export function phasePill(job) {
   const phase = job.phase ?? job.state;
+  if (job.undo === 'undoing') return el('span', `pill ${phase}`, 'undoing');
+  if (job.replaced_by) return el('span', `pill ${phase}`, 'replaced');
   return el('span', `pill ${phase}`, job.cancelling && phase === 'running' ? 'cancelling' : phase);
 }
 
 /**
- * Returns the buttons for a job, the most useful first. Only its submitter and the owners get any.
+ * Returns the buttons for a job, the most useful first. Only its submitter and the managers of its service get any.
  * @param {Room} room
  * @param {Job} job
  * @param {string} me
  * @param {HTMLElement} problem shows a refusal
  */
 export function jobActions(room, job, me, problem) {
-  if (job.submitter !== me && !room.isOwner(me)) return [];
+  if (!room.queue.mayChange(job, me)) return [];
   const name = job.key ?? shortId(job);
   /** @type {(verb: string, effect: string, action: () => Promise<void>) => HTMLElement} */
   const confirmed = (verb, effect, action) =>
     button('', verb, () => confirmAction(`${verb} the job ${name}?`, effect, `${verb} the job`, action), `${verb} ${name}`);
   if (job.phase === 'failed') {
     const retry = actionButton('', 'Retry', () => room.queue.change('retry', job.id), problem, `Retry ${name}`);
+    const mayRetry = job.undo ? job.undo === 'failed' : !job.parent; // only the retry of its parent repeats a child
     return [
-      ...(job.parent ? [] : [retry]), // only the retry of its parent repeats a child
-
+      ...(mayRetry ? [retry] : []),
       confirmed('Forget', 'The job and its errors are removed, and its key becomes free.', async () => {
         await room.queue.change('forget', job.id);
         location.hash = route({ room: room.info.room_id });
       }),
     ];
   }
-  if (!['waiting', 'running'].includes(job.state) || job.cancelling) return [];
-  return [
-    confirmed('Cancel', 'A running handler is told to stop, and any children are cancelled. A cancelled job cannot be retried.', () =>
-      room.queue.change('cancel', job.id),
-    ),
-  ];
+  if (!['waiting', 'running'].includes(job.state) || job.cancelling || job.undo) return [];
+  const effect = 'A running handler is told to stop, any children are cancelled, and any undos run. A cancelled job cannot be retried.';
+  return [confirmed('Cancel', effect, () => room.queue.change('cancel', job.id))];
 }
 
 /**
@@ -73,20 +78,21 @@ export function showJob(room, id, me) {
   const problem = queue.job.isAnswered && (queue.job.problem || room.questions.poll.problem);
   fill(byId('job-back'), info.room_id, () => [routeLink({ room: info.room_id }, '← All jobs')]);
   fill(byId('job-problem'), [id, problem], () => [problem && `The job could not be read: ${problem}`]);
-  const state = [job?.id, job?.phase, job?.cancelling];
+  const state = [job?.id, job?.phase, job?.cancelling, job?.undo];
   fill(byId('job-title'), [state, problem], () =>
     job
       ? [el('code', '', job.service), ' ', el('bdi', '', job.key ?? shortId(job)), ' ', phasePill(job)]
       : [problem ? 'Job' : 'Loading the job…'],
   );
-  fill(byId('job-actions'), [state, room.isOwner(me)], () => (job ? jobActions(room, job, me, byId('job-problem')) : []));
+  const mayChange = job && queue.mayChange(job, me);
+  fill(byId('job-actions'), [state, mayChange], () => (job ? jobActions(room, job, me, byId('job-problem')) : []));
   const facts = job && { ...job, progress: undefined, steps: undefined, children: undefined };
   fill(byId('job-facts'), facts, () => (job ? factsOf(room, job) : []));
-  const { errors = [], children = [], progress } = job ?? {};
+  const { errors = [], children = [], child_counts, progress } = job ?? {};
   showObstacle(room, job);
   showWait(room, job && isAnswer(job.awaited_signal, job) ? undefined : job, me);
   showOutput(queue.output);
-  section('children', children.length > 0 && children, () => allChildren(room, children));
+  section('children', children.length > 0 && [children, child_counts], () => allChildren(room, children, child_counts));
   section('errors', errors.length > 0 && errors, () => [el('ul', '', ...errors.toReversed().map(errorRow)), detailsHint(errors)]);
   section('progress', progress, () => [el('bdi', '', progress)]);
   showStory(room, job);
@@ -136,6 +142,9 @@ function factsOf(room, job) {
     Worker: job.worker && room.nameOf(job.worker),
     Error: job.phase === 'failed' && job.error,
     Stuck: job.stuck && el('bdi', '', job.stuck),
+    Undo: job.undo && UNDO_WORDS[job.undo],
+    'Cancelled by': job.cancelled_by && room.nameOf(job.cancelled_by),
+    'Replaced by': job.replaced_by && routeLink({ room: room.info.room_id, job: job.replaced_by }, shortId({ id: job.replaced_by })),
     Submitted: moment(job.submitted_at),
     Due: job.due_at && moment(job.due_at),
     Ended: job.ended_at && moment(job.ended_at),

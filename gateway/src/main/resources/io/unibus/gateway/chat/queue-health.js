@@ -30,7 +30,7 @@ export function showObstacle({ queue, info }, job) {
 }
 
 /**
- * Only a missing worker gets a banner. The other obstacles come and go in a healthy queue, and would keep moving the questions.
+ * Only a missing worker and a pause get a banner. The other obstacles come and go in a healthy queue, and would keep moving the questions.
  * @param {Room} room
  */
 export function showHealth({ queue: { health, stats, filter }, info }) {
@@ -38,9 +38,14 @@ export function showHealth({ queue: { health, stats, filter }, info }) {
   const { loads = [], space = [], ended_since: since } = health.value ?? {};
   const obstacles = loads.filter(isChosen).flatMap(({ service, obstacle }) => (obstacle ? { service, ...obstacle } : []));
   const unserved = obstacles.filter(({ kind }) => kind === 'no-worker');
-  fill(byId('unserved'), unserved, () => [unserved.length > 0 && el('div', 'banner', ...firstLines(unserved.map(sentenceOf)))]);
+  const paused = stats.value?.services.filter((each) => each.pause && isChosen(each)) ?? [];
+  const halts = [
+    ...paused.map(({ service }) => `The service ${service} is paused, until a manager runs unibus job resume ${info.subject} ${service}.`),
+    ...unserved.map(sentenceOf),
+  ];
+  fill(byId('unserved'), halts, () => [halts.length > 0 && el('div', 'banner', ...firstLines(halts))]);
 
-  const others = obstacles.filter((each) => !unserved.includes(each)).map((each) => `Jobs of ${each.service} wait. ${sentenceOf(each)}`);
+  const others = obstacles.filter(({ kind }) => kind !== 'no-worker' && kind !== 'paused').map((each) => `Jobs of ${each.service} wait. ${sentenceOf(each)}`);
   const oldest = stats.value?.services
     .filter(isChosen)
     .flatMap((service) => service.oldest_waiting_at ?? [])
@@ -50,9 +55,11 @@ export function showHealth({ queue: { health, stats, filter }, info }) {
   const fullness = `The queue is ${percent} % full${holders.length > 0 ? `: ${holders.slice(0, MAX_LISTED).join(', ')}` : ''}. `;
   const reach = health.value && (since ? ['Ended jobs reach back to ', moment(since), '.'] : ['No ended job has been dropped yet.']);
   const resize = (percent ?? 0) >= NEARLY_FULL_PERCENT && resizeCommand(info);
-  fill(byId('backlog'), [fullness, Boolean(reach), since, oldest, others, resize], () => [
+  const warnings = stats.value?.retention.warnings ?? [];
+  fill(byId('backlog'), [fullness, Boolean(reach), since, oldest, others, resize, warnings], () => [
     percent !== undefined && el('p', '', el('span', resize ? 'caution' : '', fullness), ...(reach ?? [])),
     resize && el('p', '', 'To make more space, let an owner run ', el('code', '', resize), '.'),
+    ...warnings.map((warning) => el('p', 'caution', warning.replaceAll('`', ''))),
     oldest && el('p', '', 'The oldest waiting job dates from ', moment(oldest), '.'),
     ...firstLines(others),
   ]);

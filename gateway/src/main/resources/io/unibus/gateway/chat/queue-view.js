@@ -97,7 +97,7 @@ function showJobs(room, me) {
   rows = new Map(
     found.value?.jobs.map((job) => {
       const row = rows.get(job.id) ?? el('tr', '');
-      fill(row, [job, room.isOwner(me), room.queue.unfolded.has(job.id)], () => jobCells(room, job, me));
+      fill(row, [job, room.queue.mayChange(job, me), room.queue.unfolded.has(job.id)], () => jobCells(room, job, me));
       return [job.id, row];
     }),
   );

@@ -29,6 +29,7 @@ export class Queue {
   /** @type {Poll<object, { endings: Ending[] }>} */ chart;
   /** @type {Poll<object, { schedules: Schedule[] }>} */ schedules;
   /** @type {Poll<object, QueueHealth>} */ health;
+  /** @type {Poll<object, { services: string[] }>} */ managed;
   /** @type {Poll<object, Job>} */ job;
   /** @type {Poll<object, { obstacle?: Obstacle }>} */ obstacle;
   /** @type {Poll<string, Story & { id: string, version: string }>} */ story;
@@ -50,6 +51,7 @@ export class Queue {
     this.chart = poll('queue.endings');
     this.schedules = poll('schedules.list');
     this.health = poll('queue.health');
+    this.managed = poll('queue.managed');
     this.job = poll('jobs.get');
     this.obstacle = poll('queue.obstacle');
     this.story = new Poll(async (id) => ({ id, version: versionOf(this.job.value), ...(await room.ask('queue.story', { id })) }), changed);
@@ -66,6 +68,15 @@ export class Queue {
   count(field) {
     const chosen = this.stats.value?.services.filter(({ service }) => !this.filter.service || service === this.filter.service);
     return chosen?.reduce((sum, service) => sum + service[field], 0);
+  }
+
+  /**
+   * Returns whether the page's own member may cancel, retry or forget a job.
+   * @param {Job} job
+   * @param {string} me
+   */
+  mayChange({ submitter, service }, me) {
+    return submitter === me || this.#room.isOwner(me) || Boolean(this.managed.value?.services.includes(service));
   }
 
   refreshOverview() {

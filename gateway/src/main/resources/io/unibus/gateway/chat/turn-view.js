@@ -147,7 +147,7 @@ export class TurnView {
     const turn = this.#turn;
     const { id, job, problem } = turn;
     const [tone, ...words] = turn.isOpen ? progressOf(turn, conversation) : endingOf(turn);
-    const mayRetry = job?.phase === 'failed' && turn === conversation.turns.at(-1) && turn.mayBeChangedBy(me);
+    const mayRetry = job?.phase === 'failed' && job.undo !== 'undone' && turn === conversation.turns.at(-1) && turn.mayBeChangedBy(me);
     fill(this.#status, [words, job?.phase, job?.due_at, job?.awaited_signal, mayRetry, problem], () => [
       words.length > 0 && el('p', tone, ...words),
       mayRetry && button('', 'Retry', () => conversation.change('retry', turn)),
@@ -175,6 +175,7 @@ function callRow({ tool, arguments: given, state }, isOpen) {
  * @returns {[string, ...Child[]]} a style and the words
  */
 function progressOf({ id, job, obstacle, asks }, { active, turns }) {
+  if (job?.undo === 'undoing') return ['hint', 'Undoing its steps…'];
   if (job?.cancelling) return ['hint', 'Stopping…'];
   if (id !== active?.id) return ['hint', 'Waits for the turn before'];
   const hasLater = turns.some((other) => other.isOpen && other.id !== id);

@@ -62,7 +62,7 @@ export class Turn {
 
   /** @param {string} member */
   mayBeChangedBy(member) {
-    return this.job?.submitter === member || this.#room.isOwner(member);
+    return this.job ? this.#room.queue.mayChange(this.job, member) : this.#room.isOwner(member);
   }
 
   /** @param {boolean} isActive */

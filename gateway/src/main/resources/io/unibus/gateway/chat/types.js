@@ -13,8 +13,10 @@
  * @typedef {{ id: string, service: string, key?: string, state: string, attempts: number, max_attempts: number, submitted_at: string,
  *   submitter: string, phase?: string, worker?: string, error?: string, priority?: number, group?: string, schedule?: string,
  *   due_at?: string, ended_at?: string, cancelling?: boolean, progress?: string, steps?: string[], errors?: FailedAttempt[],
- *   parent?: string, children?: ChildInfo[], child_counts?: Record<string, number>, signals?: SignalInfo[], waits_for?: string,
- *   awaited_signal?: string, stuck?: string }} Job
+ *   parent?: string, children?: ChildInfo[], child_counts?: ChildCounts, child_phases?: Record<string, number>, signals?: SignalInfo[],
+ *   waits_for?: string, awaited_signal?: string, stuck?: string, cancelled_by?: string, replaced_by?: string,
+ *   undo?: 'undoing' | 'undone' | 'failed' }} Job
+ * @typedef {{ open: number, done: number, failed: number, total: number }} ChildCounts
  * @typedef {{ name: string, id: string, phase: string, error?: string }} ChildInfo
  * @typedef {{ id: string, job: string, service: string, name: string, text: string, choices: string[], allow: string[],
  *   asked_at: string, due_at?: string, may_answer: boolean }} Question
@@ -23,14 +25,14 @@
  * @typedef {{ attempt: number, failed_at: string, code: string, message: string }} FailedAttempt
  * @typedef {Content & { headers: Record<string, string> }} JobContent
  * @typedef {{ service: string, waiting: number, delayed: number, running: number, failed: number, done_total: number,
- *   cancelled_total: number, oldest_waiting_at?: string }} ServiceStats
- * @typedef {{ services: ServiceStats[], fullness: number }} QueueStats
+ *   cancelled_total: number, oldest_waiting_at?: string, pause?: { member: string } }} ServiceStats
+ * @typedef {{ services: ServiceStats[], fullness: number, retention: { warnings: string[] } }} QueueStats
  * @typedef {{ name: string, cron: string, zone: string, service: string, next_at: string }} Schedule
  * @typedef {{ kind: string, text: string, ahead?: string }} Obstacle
  * @typedef {{ holder: string, service?: string, count: number, share: number }} SpaceUse
  * @typedef {{ loads: { service: string, obstacle?: Obstacle }[], space: SpaceUse[], ended_since?: string }} QueueHealth
  * @typedef {{ selection: number, count: number, of_others: number, descendants: number, not_permitted: number,
- *   stranded_children: number }} JobSelection
+ *   stranded_children: number, unaffected: number, with_undos: number }} JobSelection
  * @typedef {Content & { size: number, truncated?: boolean }} StoryValue
  * @typedef {{ kind: string, name?: string, at?: string, by?: string, by_name?: string, outcome?: string, missing?: true,
  *   value?: StoryValue, step?: string, until?: string, text?: string, choices?: string[], comment?: string, child?: string,

@@ -5,6 +5,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
+import io.unibus.client.internal.inspect.JobSuccessors;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
@@ -161,23 +162,39 @@ final class ServiceTools {
     private static JsonMap outcome(JobQueue jobs, JobHandle job, ToolClock clock) {
         try {
             JobContent result = job.await(clock.waitLeft()).content();
-            JsonMap done = describe(job.info()).with(UntrustedText.FIELD, beginningOf(result));
+            JsonMap done = describe(JobSuccessors.latest(jobs, job).info())
+                    .with("state", "done")
+                    .with(UntrustedText.FIELD, beginningOf(result));
             return ToolResult.of(Json.object().with("job", done));
         } catch (ClientException e) {
-            JobInfo info = job.info();
+            JobHandle latest = JobSuccessors.latest(jobs, job);
+            JobInfo info = latest.info();
             if (e instanceof CallException call && call.code().equals(CallException.DEADLINE)) {
                 JsonMap open = describe(info)
-                        .withAll(jobs.hasFlows() ? waitOf(job) : Json.object())
+                        .withAll(jobs.hasFlows() ? waitOf(latest) : Json.object())
                         .with(
                                 "state",
                                 info.state() == JobInfo.State.WAITING
                                         ? "waiting"
                                         : "running") // also if it has just ended
-                        .with("next", "Get the result by `read` with this room, this id as job_id, and wait_seconds.");
+                        .with("next", adviceFor(jobs, latest.details()));
                 return ToolResult.of(Json.object().with("job", open));
             }
             return ToolResult.failure(e, Json.object().with("job", describe(info)));
         }
+    }
+
+    private static String adviceFor(JobQueue jobs, JobDetails job) {
+        String how = " by `read` with this room, this id as job_id, and wait_seconds.";
+        if (job.undo().isPresent()) {
+            return "It has failed or was cancelled, and only undoes its steps. Get its end" + how;
+        }
+        boolean isPaused = job.info().state() == JobInfo.State.WAITING
+                && jobs.stats().services().stream()
+                        .anyMatch(counts -> counts.service().equals(job.info().service())
+                                && counts.pause().isPresent());
+        return (isPaused ? "Its service is paused until a person resumes it, so tell your user. " : "")
+                + "Get the result" + how;
     }
 
     private static JsonMap waitOf(JobHandle handle) {

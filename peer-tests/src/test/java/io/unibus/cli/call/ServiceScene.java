@@ -115,6 +115,10 @@ public final class ServiceScene implements AutoCloseable {
         return clientOfBob.get().room(room.id());
     }
 
+    public Endpoint endpointOfBob() {
+        return endpointOfBob;
+    }
+
     /** Runs a command in this process. */
     public CommandRun run(String person, String words, String... more) {
         return CommandRun.of(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.BrowserScript;
 import io.unibus.client.BusRoom;
+import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQuestion;
@@ -31,16 +32,26 @@ class ChatJobsIT {
             jobs.work("mail", job -> job.reply("sent"));
             failOnce(jobs, "scan", 60);
             failOnce(jobs, "print", 3);
+            Process manager = scene.start("bob", "chat work --state " + state.resolve("bob"));
 
             script.on(
                             "submit another",
                             () -> jobs.submit(JobRequest.to("refnud").key("late")))
-                    .run(chat.inputReader(UTF_8).readLine());
+                    .on("pause and replace", () -> pauseAndReplace(jobs))
+                    .run(
+                            chat.inputReader(UTF_8).readLine(),
+                            manager.inputReader(UTF_8).readLine());
 
             assertThat(jobs.list(Set.of(JobPhase.WAITING, JobPhase.FAILED), 100))
                     .extracting(job -> job.info().key().orElse(""))
                     .containsExactly("late");
         }
+    }
+
+    private static void pauseAndReplace(JobQueue jobs) {
+        JobRequest index = JobRequest.to("index").group("doc").ifBusy(IfBusy.REPLACE);
+        jobs.pause("index");
+        jobs.submitAll(List.of(index, index));
     }
 
     private static void refund(IncomingJob job) throws Exception {

@@ -16,6 +16,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.testsupport.HangLimit;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,6 +47,7 @@ final class JobCommandsIT {
         scene = new ServiceScene();
         room = scene.queue("queue", 16 << 20);
         jobs = room.jobs();
+        room.allow(scene.endpointOfBob(), MemberRights.parse("read,call"));
     }
 
     @AfterAll
@@ -54,7 +56,7 @@ final class JobCommandsIT {
     }
 
     @Test
-    void optionsReachTheJobAndOnlyItsSubmitterCancelsIt() {
+    void optionsReachTheJobAndNoGuestCancelsIt() {
         String id =
                 succeed("job submit queue later --at 2100-01-31T09:00+01:00 --priority -3 --group chat --time-limit 5m"
                         + " --backoff 250ms --attempts 2 -H TraceParent:00-1 tea time");
@@ -69,12 +71,12 @@ final class JobCommandsIT {
                         .lines())
                 .contains("STATE delayed", "ATTEMPTS 0/2", "PRIORITY -3", "GROUP chat", "DUE 2100-01-31T08:00:00Z");
         assertFails(scene.run("bob", "job cancel queue " + id), 1, "(job-not-yours)");
-        assertFails(scene.run("alice", "job retry queue " + id), 1, "is delayed: only a failed job");
 
         CommandRun both = scene.run("alice", "job cancel queue nothing " + id);
         assertFails(both, 1, "no job 'nothing'");
         assertThat(both.out()).isEqualTo("job " + id + " is cancelled\n");
         assertFails(scene.run("bob", "job result queue " + id), 1, "(cancelled)");
+        assertFails(scene.run("alice", "job retry queue " + id), 1, "is cancelled: only a delayed job, or a failed");
         assertThat(succeed("job list queue")).doesNotContain(id);
         assertThat(succeed("job list queue --state done,cancelled")).contains(id);
     }

@@ -80,7 +80,9 @@ final class QueueUpkeepIT {
 
     @Test
     void fiftyThousandJobsAreCancelledAfterAConfirmation() {
-        JobQueue jobs = scene.queue("many", 64 << 20).jobs();
+        BusRoom queue = scene.queue("many", 64 << 20);
+        queue.allow(endpointOf("bob"), MemberRights.parse("read,call"));
+        JobQueue jobs = queue.jobs();
         jobs.submitAll(Collections.nCopies(50_000, JobRequest.to("mail").delay(Duration.ofDays(1))));
         String kept = jobs.submit("mail", "due").id();
         String cancel = "job cancel many --state delayed --service mail";
@@ -121,7 +123,7 @@ final class QueueUpkeepIT {
 
         assertThat(run("alice", move, 2)).contains("2097152 bytes, a history of 1h", "revoked, so left out");
         assertThat(run("alice", "job move old new --yes", 1)).contains("give --create");
-        run("alice", move + " --yes", 0);
+        assertThat(run("alice", move + " --yes", 0)).contains("Ended jobs stay behind in old");
         run("alice", move + " --yes", 0);
 
         assertThat(withoutTimes(run("alice", "room members new", 0))).isEqualTo(withoutTimes(members));

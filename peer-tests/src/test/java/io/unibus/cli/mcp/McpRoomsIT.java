@@ -12,9 +12,11 @@ import io.unibus.client.UnibusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.file.FileUpload;
+import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQuestion;
+import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.node.TestNode;
@@ -264,6 +266,22 @@ final class McpRoomsIT {
         room.publish("said").join();
         assertThat(texts(host.use("read", "'room':'jobs','since_seconds':600,'limit':1")))
                 .containsExactly("said");
+    }
+
+    @Test
+    void replacedJobIsReadAsItsSuccessorAndAPauseIsTold() throws IOException {
+        BusRoom room = room("replaced", QUEUE);
+        JobRequest index = JobRequest.to("index").group("doc").ifBusy(IfBusy.REPLACE);
+        room.jobs().pause("index");
+        room.jobs().work("index", job -> job.reply(job.text()));
+        String read = "'room':'replaced','job_id':'" + room.jobs().submit(index.text("old")).id() + "'";
+        String last = room.jobs().submit(index.text("new")).id();
+
+        assertThat(host.use("read", read)).asString().contains(last, "\"state\":\"waiting\"", "is paused");
+        room.jobs().resume("index");
+        assertThat(host.use("read", read + ",'wait_seconds':30"))
+                .asString()
+                .contains("\"state\":\"done\"", "\"text\":\"new\"", signedByAlice("worker"));
     }
 
     @Test

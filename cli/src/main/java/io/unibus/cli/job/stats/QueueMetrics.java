@@ -21,6 +21,11 @@ public final class QueueMetrics {
     private static final String OLDEST = "unibus_queue_oldest_waiting_seconds";
     private static final String FULLNESS = "unibus_queue_fullness_ratio";
     private static final String CONVERSATIONS = "unibus_queue_conversation_fullness_ratio";
+    private static final String ARCHIVE = "unibus_queue_archive_fullness_ratio";
+    private static final String KEYS = "unibus_queue_key_fullness_ratio";
+    private static final String LOST = "unibus_queue_lost_until_time_seconds";
+    private static final String UPGRADED = "unibus_queue_upgraded";
+    private static final String PAUSED = "unibus_queue_paused";
     private static final String SLOTS = "unibus_queue_slots";
     private static final String OVERDUE = "unibus_queue_overdue_tick_seconds";
     private static final String QUESTION = "unibus_queue_oldest_question_seconds";
@@ -38,6 +43,9 @@ public final class QueueMetrics {
 
     public void print(List<ServiceLoad> loads, List<OpenQuestion> questions, Instant now) {
         printCounts(now);
+        printRetention();
+        family(PAUSED, "gauge", "1 while a service is paused, or else 0.");
+        samples(PAUSED, "", service -> service.pause().isPresent() ? 1 : 0);
         family(SLOTS, "gauge", "Jobs that the present workers can run at once; missing while that is unknown.");
         loads.forEach(load -> load.slots().ifPresent(slots -> sample(SLOTS, load.service(), "", slots)));
         family(OVERDUE, "gauge", "Time since the earliest tick of a schedule that has made no job yet, or 0.");
@@ -53,7 +61,7 @@ public final class QueueMetrics {
                                 .min(Comparator.naturalOrder()),
                         now));
         family(TIME, "gauge", "When these metrics were read, in seconds since 1970.");
-        out.println(TIME + "{" + roomLabel + "} " + now.getEpochSecond());
+        sampleOfRoom(TIME, "", now.getEpochSecond());
     }
 
     public void printConversations(double fullness) {
@@ -61,7 +69,7 @@ public final class QueueMetrics {
                 CONVERSATIONS,
                 "gauge",
                 "Used share of the space for conversations. At 1, new turns fail or drop old ones.");
-        out.println(CONVERSATIONS + "{" + roomLabel + "} " + fullness);
+        sampleOfRoom(CONVERSATIONS, "", fullness);
     }
 
     private static long ageOf(Optional<Instant> time, Instant now) {
@@ -83,7 +91,24 @@ public final class QueueMetrics {
         family(OLDEST, "gauge", "Time since the oldest job that waits for a worker was submitted or became due, or 0.");
         samples(OLDEST, "", service -> ageOf(service.oldestWaiting(), now));
         family(FULLNESS, "gauge", "Used share of the space for jobs. At 1, new jobs are refused.");
-        out.println(FULLNESS + "{" + roomLabel + "} " + stats.fullness());
+        sampleOfRoom(FULLNESS, "", stats.fullness());
+    }
+
+    private void printRetention() {
+        QueueStats.Retention retention = stats.retention();
+        family(ARCHIVE, "gauge", "Used share of the archive of ended jobs. At 1, the oldest go before their age.");
+        sampleOfRoom(ARCHIVE, "", retention.archiveFullness());
+        family(KEYS, "gauge", "Share of the memory for keys that must be held. At 1, jobs with a new key are refused.");
+        sampleOfRoom(KEYS, "", retention.keyFullness());
+        family(LOST, "gauge", "Until when ended jobs or their large values were lost early, in seconds since 1970, or 0.");
+        sampleOfRoom(LOST, ",what=\"jobs\"", secondsOf(retention.jobsLostUntil()));
+        sampleOfRoom(LOST, ",what=\"values\"", secondsOf(retention.valuesLostUntil()));
+        family(UPGRADED, "gauge", "0 while the queue needs `unibus room upgrade`, or else 1.");
+        sampleOfRoom(UPGRADED, "", stats.upgradeAdvice().isEmpty() ? 1 : 0);
+    }
+
+    private static long secondsOf(Optional<Instant> time) {
+        return time.orElse(Instant.EPOCH).getEpochSecond();
     }
 
     private static String state(String name) {
@@ -100,6 +125,10 @@ public final class QueueMetrics {
     }
 
     private void sample(String name, String service, String moreLabels, long value) {
-        out.println(name + "{" + roomLabel + ",service=\"" + service + "\"" + moreLabels + "} " + value);
+        sampleOfRoom(name, ",service=\"" + service + "\"" + moreLabels, value);
+    }
+
+    private void sampleOfRoom(String name, String moreLabels, Number value) {
+        out.println(name + "{" + roomLabel + moreLabels + "} " + value);
     }
 }

@@ -7,6 +7,7 @@ import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.internal.inspect.ServiceLoad;
 import io.unibus.client.internal.inspect.SpaceUse;
+import io.unibus.client.internal.inspect.StartObstacle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.QueueStats;
 import io.unibus.client.job.QueueStats.ServiceStats;
@@ -54,14 +55,28 @@ public record StatsReport(
                 .forEach(service -> out.println("Stuck jobs of " + service.service() + ": " + service.stuck()
                         + ". Their replays diverge: `unibus job list " + room
                         + "` marks them, and `unibus job show` says why."));
+        stats.services().forEach(service -> service.pause()
+                .ifPresent(pause -> out.println(PrintableText.of("The service " + service.service() + " was paused "
+                        + JobCells.pause(pause) + ": `unibus job resume " + room + " " + service.service()
+                        + "` ends that."))));
         loads.forEach(load -> load.obstacle()
+                .filter(obstacle -> obstacle.kind() != StartObstacle.Kind.PAUSED)
                 .ifPresent(obstacle -> out.println(
                         PrintableText.of("Work for " + load.service() + " is waiting: " + obstacle.text() + "."))));
+        printRetention(out);
+        out.println("The queue is " + percent(stats.fullness()) + " full.");
+        printSpace(out, room);
+    }
+
+    private void printRetention(PrintWriter out) {
+        QueueStats.Retention retention = stats.retention();
         out.println(endedSince
                 .map(time -> "Done and cancelled jobs reach back to " + JobCells.time(time) + ".")
                 .orElse("Done and cancelled jobs reach back to the start of the queue."));
-        out.println("The queue is " + percent(stats.fullness()) + " full.");
-        printSpace(out, room);
+        out.println(stats.upgradeAdvice()
+                .orElseGet(() -> "Their archive is " + percent(retention.archiveFullness())
+                        + " full, and the memory for keys " + percent(retention.keyFullness()) + "."));
+        retention.warnings().forEach(out::println);
     }
 
     private void printCounts(PrintWriter out, Instant now) {

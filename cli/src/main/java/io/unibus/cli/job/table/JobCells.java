@@ -4,6 +4,7 @@ import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobSchedule;
+import io.unibus.client.job.QueueStats;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,11 +30,18 @@ public final class JobCells {
     }
 
     public static String state(JobDetails job) {
+        String phase = JsonViews.word(job.phase());
+        if (job.undo().equals(Optional.of(JobDetails.UndoState.UNDOING))) {
+            return phase + (job.stuck().isPresent() ? " (undoing, stuck)" : " (undoing)");
+        }
+        if (job.undo().equals(Optional.of(JobDetails.UndoState.UNDONE))) {
+            Optional<String> cause = job.info().error().filter(code -> !code.equals(phase));
+            return phase + " (" + cause.map(code -> code + ", ").orElse("") + "undone)";
+        }
         if (job.isCancelling()) {
             return "running (cancelling)";
         }
-        return withError(
-                JsonViews.word(job.phase()), job.stuck().map(reason -> "stuck").or(job.info()::error));
+        return withError(phase, job.stuck().map(reason -> "stuck").or(job.info()::error));
     }
 
     static String withError(String state, Optional<String> error) {
@@ -61,6 +70,18 @@ public final class JobCells {
     public static String children(JobDetails job) {
         JobDetails.ChildCounts counts = job.childCounts();
         return counts.total() == 0 ? "-" : counts.done() + "/" + counts.total();
+    }
+
+    /** Returns the tags as they are typed. */
+    public static List<String> tags(JobDetails job) {
+        return job.tags().entrySet().stream()
+                .map(tag -> tag.getKey() + "=" + tag.getValue())
+                .toList();
+    }
+
+    /** Returns who has paused a service and when, as a phrase. */
+    public static String pause(QueueStats.PauseInfo pause) {
+        return "by " + member(pause.member(), pause.name()) + " at " + time(pause.since());
     }
 
     public static String attempts(JobInfo job) {

@@ -30,6 +30,12 @@ public final class StoryRows {
             out.println();
             out.println("This story was archived by " + JobCells.member(author.member(), author.name()) + ".");
         });
+        long shown = story.events().stream().filter(StoryEvent.Child.class::isInstance).count();
+        int children = story.job().childCounts().total();
+        if (shown < children) {
+            out.println();
+            out.println("This story shows " + shown + " of " + children + " children, and prefers failed and open ones.");
+        }
         if (story.missing() > 0) {
             out.println();
             out.println("This story is incomplete: the queue no longer has " + story.missing() + " of these events.");

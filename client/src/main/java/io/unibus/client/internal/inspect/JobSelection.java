@@ -19,6 +19,12 @@ public interface JobSelection {
     /** Returns the number of matching children that are left out of a retry, since their root job is not in it. */
     int strandedChildren();
 
+    /** Returns the number of matching jobs on which the change has no effect, such as those that sleep or have undone their steps. */
+    int unaffected();
+
+    /** Returns how many of the jobs and their descendants have steps to undo if they are cancelled. */
+    int withUndos();
+
     /**
      * Makes the change, and returns the number of jobs that it has reached. It skips a job that has left the selected phases, or has
      * failed anew. Call it once.

@@ -34,6 +34,12 @@ public interface QueueAdmin {
     /** Returns the advice to enlarge the queue, as a clause with the command. */
     String growthAdvice();
 
+    /** Returns whether the job with a whole id is open, and has steps to undo if it is cancelled. */
+    boolean hasUndos(String job);
+
+    /** Returns the services of the queue's jobs that this member manages. */
+    List<String> managedServices();
+
     JobStories stories();
 
     /** Finds the jobs to which a change would apply, and changes nothing. Phases that the change does not take match no job. */

@@ -41,6 +41,11 @@ final class JobControls {
         };
     }
 
+    /** Returns whether a job needs a worker before its cancel can end it. Call it with the ledger's monitor. */
+    static boolean hasUndos(LedgerJob job) {
+        return job.isOpen() && (job.undo().stage() == JobUndo.Stage.OWED || job.isUndoing());
+    }
+
     static boolean isOnlyForManagers(JobChange change) {
         return change == JobChange.FORCE_CANCEL || change == JobChange.ACCEPT_NEW_PATH;
     }

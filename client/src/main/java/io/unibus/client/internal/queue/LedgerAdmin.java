@@ -48,6 +48,19 @@ final class LedgerAdmin implements QueueAdmin {
     }
 
     @Override
+    public boolean hasUndos(String job) {
+        BinaryId id = BinaryId.parse(job);
+        return idling.atEnd(state -> state.job(id).filter(JobControls::hasUndos).isPresent());
+    }
+
+    @Override
+    public List<String> managedServices() {
+        JobControls controls = new JobControls(log);
+        return idling.atEnd(state ->
+                state.services().keySet().stream().filter(controls::manages).toList());
+    }
+
+    @Override
     public JobStories stories() {
         return stories;
     }
@@ -119,7 +132,6 @@ final class LedgerAdmin implements QueueAdmin {
         new JobControls(log).requireSupported(change);
         Set<JobPhase> wanted = change.phases().stream().filter(phases::contains).collect(Collectors.toSet());
         Predicate<LedgerJob> matches = job -> views.isKept(job)
-                && JobControls.affects(change, job)
                 && wanted.contains(views.phaseOf(job))
                 && service.map(job.terms().service()::equals).orElse(true);
         return idling.atEnd(state -> LedgerSelection.of(log, idling, change, matches));

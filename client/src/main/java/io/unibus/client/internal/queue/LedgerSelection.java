@@ -32,14 +32,14 @@ final class LedgerSelection implements JobSelection {
      */
     private record Counted(BinaryId id, long token, boolean isOwn, List<BinaryId> through) {}
 
-    private record Uncounted(int descendants, int notPermitted, int strandedChildren) {}
+    private record Tally(int descendants, int notPermitted, int strandedChildren, int unaffected, int withUndos) {}
 
     private final QueueLog log;
     private final QueueIdling idling;
     private final JobChange change;
     private final Predicate<LedgerJob> matches;
     private final List<Counted> jobs;
-    private final Uncounted uncounted;
+    private final Tally tally;
 
     private LedgerSelection(
             QueueLog log,
@@ -47,17 +47,18 @@ final class LedgerSelection implements JobSelection {
             JobChange change,
             Predicate<LedgerJob> matches,
             List<Counted> jobs,
-            Uncounted uncounted) {
+            Tally tally) {
         this.log = log;
         this.idling = idling;
         this.change = change;
         this.matches = matches;
         this.jobs = jobs;
-        this.uncounted = uncounted;
+        this.tally = tally;
     }
 
     /** Counts the matching jobs. Call it with the ledger's monitor. */
-    static LedgerSelection of(QueueLog log, QueueIdling idling, JobChange change, Predicate<LedgerJob> matches) {
+    static LedgerSelection of(QueueLog log, QueueIdling idling, JobChange change, Predicate<LedgerJob> chosen) {
+        Predicate<LedgerJob> matches = chosen.and(job -> JobControls.affects(change, job));
         LedgerState state = log.live().state();
         OwnRights own = log.host().epochs().ownRights();
         Set<LedgerJob> matching = state.jobs().stream().filter(matches).collect(Collectors.toSet());
@@ -65,12 +66,14 @@ final class LedgerSelection implements JobSelection {
         int descendants = 0;
         int notPermitted = 0;
         int stranded = 0;
+        int withUndos = 0;
         for (LedgerJob job : state.jobs()) {
             List<BinaryId> through = (reachesDescendants(change) ? state.lineOf(job) : List.of(job)).stream()
                     .takeWhile(one -> one.isOpen() == job.isOpen())
                     .filter(one -> matching.contains(one) && mayChange(log, own, change, one))
                     .map(LedgerJob::id)
                     .toList();
+            withUndos += !through.isEmpty() && JobControls.hasUndos(job) ? 1 : 0;
             if (!matching.contains(job)) {
                 descendants += through.isEmpty() ? 0 : 1;
             } else if (!through.isEmpty()) {
@@ -86,8 +89,9 @@ final class LedgerSelection implements JobSelection {
             Collections.reverse(jobs);
             jobs.sort(Comparator.comparingInt(job -> job.through().size() - (hasRecord(job) ? 1 : 0)));
         }
-        return new LedgerSelection(
-                log, idling, change, matches, jobs, new Uncounted(descendants, notPermitted, stranded));
+        int unaffected = (int) state.jobs().stream().filter(chosen).count() - matching.size();
+        Tally tally = new Tally(descendants, notPermitted, stranded, unaffected, withUndos);
+        return new LedgerSelection(log, idling, change, matches, jobs, tally);
     }
 
     private static boolean reachesDescendants(JobChange change) {
@@ -128,17 +132,27 @@ final class LedgerSelection implements JobSelection {
 
     @Override
     public int descendants() {
-        return uncounted.descendants();
+        return tally.descendants();
     }
 
     @Override
     public int notPermitted() {
-        return uncounted.notPermitted();
+        return tally.notPermitted();
     }
 
     @Override
     public int strandedChildren() {
-        return uncounted.strandedChildren();
+        return tally.strandedChildren();
+    }
+
+    @Override
+    public int unaffected() {
+        return tally.unaffected();
+    }
+
+    @Override
+    public int withUndos() {
+        return tally.withUndos();
     }
 
     @Override
