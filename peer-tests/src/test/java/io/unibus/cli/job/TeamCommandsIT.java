@@ -208,19 +208,25 @@ final class TeamCommandsIT {
         JobRequest request = JobRequest.to("deploy").backoff(Duration.ofMillis(1));
         JobHandle one = jobs.submit(request);
         JobHandle other = jobs.submit(request);
-        List.of(one, other).forEach(each -> await(each, TeamCommandsIT::restsStuck));
+        holdStuck(one);
 
         assertThat(run("job show shop " + one.id(), 0)).contains("`unibus job unstick shop " + one.id() + "`");
         assertThat(run("job retry shop " + one.id(), 1)).contains("unibus job unstick");
         run("job unstick shop " + one.id(), 0);
+        jobs.resume("deploy");
         one.await(HangLimit.DURATION);
+        holdStuck(other);
         assertThat(run("job unstick shop --service deploy --yes", 0)).contains("new path of 1 stuck job of deploy");
+        jobs.resume("deploy");
         other.await(HangLimit.DURATION);
         assertThat(run("job unstick shop " + one.id(), 1)).contains("is not stuck");
     }
 
-    private static boolean restsStuck(JobDetails job) {
-        return job.stuck().isPresent() && job.phase() == JobPhase.DELAYED;
+    /** Waits until a job is stuck, and keeps its worker from trying it again during a command. */
+    private static void holdStuck(JobHandle job) {
+        await(job, now -> now.stuck().isPresent());
+        jobs.pause(job.info().service());
+        await(job, now -> now.stuck().isPresent());
     }
 
     @Test
