@@ -45,7 +45,9 @@ export function showHealth({ queue: { health, stats, filter }, info }) {
   ];
   fill(byId('unserved'), halts, () => [halts.length > 0 && el('div', 'banner', ...firstLines(halts))]);
 
-  const others = obstacles.filter(({ kind }) => kind !== 'no-worker' && kind !== 'paused').map((each) => `Jobs of ${each.service} wait. ${sentenceOf(each)}`);
+  const others = obstacles
+    .filter(({ kind }) => kind !== 'no-worker' && kind !== 'paused')
+    .map((each) => `Jobs of ${each.service} wait. ${sentenceOf(each)}`);
   const oldest = stats.value?.services
     .filter(isChosen)
     .flatMap((service) => service.oldest_waiting_at ?? [])

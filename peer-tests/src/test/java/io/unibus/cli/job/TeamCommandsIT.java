@@ -1,5 +1,6 @@
 package io.unibus.cli.job;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.cli.call.ServiceScene;
@@ -193,6 +194,7 @@ final class TeamCommandsIT {
         assertThat(released).containsExactlyInAnyOrder("failing", "single", "bulk");
         assertThat(run("job show shop --json " + single.id(), 0))
                 .contains("\"undo\":\"undone\"", "\"cancelled_by_name\":\"Bob\"");
+        assertThat(run("job show shop " + single.id(), 0)).contains("ENDED cancelled, by Bob");
         assertThat(run("job list shop --service order", 0)).contains("failed (declined, undone)");
     }
 
@@ -235,8 +237,9 @@ final class TeamCommandsIT {
                 + "unibus job spawn part print --tenant other --tag page=1 x; unibus job join part; "
                 + "echo \"$JOB_TENANT|$JOB_TAG_ORDER_ID|$JOB_TICK\"";
         jobs.work("print", job -> job.reply(job.tenant().orElseThrow() + job.tags() + "|"));
-        Process serve =
-                scene.start("bob", "serve shop script --jobs --grace 1ms --tenant-concurrency 1 --tenant-rate 99/s --", "sh", "-c", script);
+        String limits = " --tenant-concurrency 1 --tenant-rate 99/s";
+        Process serve = scene.start("bob", "serve shop script --jobs --grace 1ms" + limits, "--", "sh", "-c", script);
+        assertThat(serve.errorReader(UTF_8).readLine()).isEqualTo("serving script in shop");
         JobRequest acme = JobRequest.to("script").tenant("acme");
         JobHandle running = jobs.submit(acme.text("hold"));
         JobHandle behind = jobs.submit(acme);

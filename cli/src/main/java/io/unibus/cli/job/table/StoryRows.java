@@ -77,7 +77,13 @@ public final class StoryRows {
                                     .orElse(""));
             error.text().lines().skip(1).forEach(line -> below(BAR + line));
         } else if (event instanceof StoryEvent.Ended ended) {
-            row(event, "ENDED", JobCells.withError(JsonViews.word(ended.outcome()), ended.code()));
+            boolean hasCanceller = ended.outcome() == StoryEvent.JobOutcome.CANCELLED
+                    && event.source().sender().isPresent();
+            row(
+                    event,
+                    "ENDED",
+                    JobCells.withError(JsonViews.word(ended.outcome()), ended.code())
+                            + (hasCanceller ? ", by " + senderOf(event) : ""));
         } else {
             row(event, "SUBMITTED", "by " + senderOf(event));
         }

@@ -11,6 +11,7 @@ import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.run.StepNames;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -151,8 +152,13 @@ final class StoryBuilder {
         StoryEvent.Source source = outline.result()
                 .map(result ->
                         records.sourceOf(result, details.ended(), details.info().worker()))
-                .orElseGet(() -> fromLedger(details.ended()));
+                .orElseGet(() -> details.phase() == JobPhase.CANCELLED ? cancellation() : fromLedger(details.ended()));
         return new StoryEvent.Ended(source, outcome, details.info().error());
+    }
+
+    private StoryEvent.Source cancellation() {
+        return new StoryEvent.Source(
+                details.ended(), details.cancelledBy(), details.cancelledByName(), Optional.empty(), /* isMissing= */ false);
     }
 
     private static StoryEvent.Source fromLedger(Optional<Instant> time) {
