@@ -23,16 +23,18 @@ final class SourceErrorCodes {
             + "\\(\\s*(?:(?:\\d{3}|StatusCodes\\.\\w+),\\s*)?(?:" + LITERAL + "|(?:(\\w+)\\.)?([A-Z_]+)),");
 
     /** The text before the codes in the files that list them, or that pass them on in another way. */
-    private static final Map<String, String> OTHER_FORMS = Map.of(
-            "CallException.java", "String [A-Z_]+ = ",
-            "BridgeErrors.java", "String [A-Z_]+ = ",
-            "RelayErrors.java", "String [A-Z_]+ = ",
-            "RejectionCode.java", "[A-Z]\\(",
-            "DenialReason.java", "[A-Z]\\(",
-            "GatewayException.java", "\\.class, ",
-            "GatewayCommand.java", "hasIdentity\\(\\) \\? ",
-            "StdioBridge.java", "envelope\\.id\\(\\),\\s*",
-            "schema.ts", "'The input', ");
+    private static final Map<String, String> OTHER_FORMS = Map.ofEntries(
+            Map.entry("CallException.java", "String [A-Z_]+ = "),
+            Map.entry("BridgeErrors.java", "String [A-Z_]+ = "),
+            Map.entry("RelayErrors.java", "String [A-Z_]+ = "),
+            Map.entry("RejectionCode.java", "[A-Z]\\("),
+            Map.entry("DenialReason.java", "[A-Z]\\("),
+            Map.entry("GatewayException.java", "\\.class, "),
+            Map.entry("GatewayCommand.java", "hasIdentity\\(\\) \\? "),
+            Map.entry("StdioBridge.java", "envelope\\.id\\(\\),\\s*"),
+            Map.entry("schema.ts", "'The input', "),
+            Map.entry("JobUndo.java", "String FAILED = "),
+            Map.entry("LedgerJob.java", "String REPLACED = "));
 
     private SourceErrorCodes() {}
 
