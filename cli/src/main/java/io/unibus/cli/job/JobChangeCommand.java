@@ -1,5 +1,8 @@
 package io.unibus.cli.job;
 
+import io.unibus.cli.job.selection.BulkChange;
+import io.unibus.cli.job.selection.JobFilter;
+import io.unibus.cli.job.selection.PhaseArguments;
 import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
@@ -177,8 +180,6 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
                 "  unibus job retry team.jobs --state delayed --service mail"
             })
     static final class Retry extends JobChangeCommand {
-        static final String SLEEP_GOES_ON = "a job that sleeps, waits for something or is stuck would only wait again";
-
         @Override
         List<JobChange> changes() {
             return List.of(JobChange.RETRY, JobChange.RUN_NOW);
@@ -192,7 +193,7 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
             }
             if (before.phase() == JobPhase.DELAYED) {
                 if (!job.runNow() && job.details().phase() == JobPhase.DELAYED) {
-                    throw refusal(job, SLEEP_GOES_ON);
+                    throw refusal(job, BulkChange.SLEEP_GOES_ON);
                 }
                 return "is no longer delayed";
             }

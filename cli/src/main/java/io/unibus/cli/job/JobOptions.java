@@ -1,15 +1,17 @@
 package io.unibus.cli.job;
 
 import io.unibus.cli.call.StandardInput;
+import io.unibus.cli.job.selection.TagArguments;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.HeaderOption;
-import io.unibus.cli.options.TagArguments;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.file.ContentSpool;
+import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobRequest;
+import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,9 +19,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options that {@code job submit}, {@code job schedule} and {@code job spawn} share. */
 final class JobOptions {
@@ -121,5 +126,17 @@ final class JobOptions {
 
     static FatalException unreadable(IOException cause) {
         return new FatalException(ExitCode.UNEXPECTED, "cannot read standard input: " + cause.getMessage(), cause);
+    }
+
+    /** Reads the value of {@code --if-busy}. */
+    static final class IfBusyConverter implements ITypeConverter<IfBusy> {
+        @Override
+        public IfBusy convert(String text) {
+            return Stream.of(IfBusy.values())
+                    .filter(choice -> JsonViews.word(choice).equals(text.strip()))
+                    .findAny()
+                    .orElseThrow(
+                            () -> new TypeConversionException("it must be wait, skip or replace, not '" + text + "'"));
+        }
     }
 }

@@ -68,7 +68,7 @@ final class JobScheduleCommand extends JobRoomCommand {
     @Option(
             names = "--if-busy",
             paramLabel = "CHOICE",
-            converter = IfBusyConverter.class,
+            converter = JobOptions.IfBusyConverter.class,
             description = "With skip, leave out a tick while the last job is open. Default: wait, so each tick makes a job.")
     private IfBusy ifBusy = IfBusy.WAIT;
 

@@ -1,4 +1,4 @@
-package io.unibus.cli.job;
+package io.unibus.cli.job.selection;
 
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.value.StateArgument;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
 /** The options that choose many jobs for a change. */
-final class JobFilter {
+public final class JobFilter {
     @Option(
             names = "--phase",
             paramLabel = "STATE",
@@ -37,7 +37,7 @@ final class JobFilter {
     private @Nullable String service;
 
     /** Refuses a command unless either its ids or this filter say which jobs it means. */
-    void check(CommandSpec spec, List<JobChange> changes, boolean hasIds) {
+    public void check(CommandSpec spec, List<JobChange> changes, boolean hasIds) {
         Set<JobPhase> possible = EnumSet.noneOf(JobPhase.class);
         changes.forEach(change -> possible.addAll(change.phases()));
         problemOf(spec, possible, hasIds).ifPresent(problem -> {
@@ -70,7 +70,7 @@ final class JobFilter {
     }
 
     /** Returns those of a command's changes that the states ask for, or the first if no state is given. */
-    List<JobChange> chosenAmong(List<JobChange> changes) {
+    public List<JobChange> chosenAmong(List<JobChange> changes) {
         return phases.isEmpty()
                 ? changes.subList(0, 1)
                 : changes.stream().filter(change -> !phasesFor(change).isEmpty()).toList();
@@ -80,12 +80,12 @@ final class JobFilter {
         return QueueAdmin.of(jobs).select(change, phasesFor(change), Optional.ofNullable(service));
     }
 
-    Optional<String> doubtIn(JobQueue jobs) {
+    public Optional<String> doubtIn(JobQueue jobs) {
         return Optional.ofNullable(service).flatMap(name -> doubtAbout(name, jobs));
     }
 
     /** Returns a notice if a service is probably mistyped. */
-    static Optional<String> doubtAbout(String service, JobQueue jobs) {
+    public static Optional<String> doubtAbout(String service, JobQueue jobs) {
         List<String> known;
         try {
             known = jobs.stats().services().stream()

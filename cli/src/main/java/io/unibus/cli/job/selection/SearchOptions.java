@@ -1,6 +1,5 @@
-package io.unibus.cli.job;
+package io.unibus.cli.job.selection;
 
-import io.unibus.cli.options.TagArguments;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.client.job.JobQuery;
 import io.unibus.protocol.MalformedException;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that make {@code job list} a search. */
-final class SearchOptions {
+public final class SearchOptions {
     @Option(names = "--key", paramLabel = "KEY", description = "Search for the jobs with this key.")
     private @Nullable String key;
 
@@ -47,7 +46,7 @@ final class SearchOptions {
     private @Nullable Instant until;
 
     /** Returns the conditions, or nothing if none is given. */
-    Optional<JobQuery> query() {
+    public Optional<JobQuery> query() {
         if (key == null && tags.isEmpty() && tenant == null && error == null && since == null && until == null) {
             return Optional.empty();
         }

@@ -1,4 +1,4 @@
-package io.unibus.cli.job;
+package io.unibus.cli.job.selection;
 
 import io.unibus.client.ClientException;
 import io.unibus.client.internal.inspect.JobChange;
@@ -10,7 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** One change of the jobs that a filter has chosen, with the words that tell of it. Used once. */
-final class BulkChange {
+public final class BulkChange {
+    public static final String SLEEP_GOES_ON = "a job that sleeps, waits for something or is stuck would only wait again";
+
     private final JobFilter filter;
     private final JobChange kind;
     private final JobSelection chosen;
@@ -35,7 +37,7 @@ final class BulkChange {
      *
      * @param refusals takes what makes the command fail
      */
-    static BulkChange count(
+    public static BulkChange count(
             JobQueue jobs, JobFilter filter, JobChange kind, Consumer<String> notices, Consumer<String> refusals) {
         BulkChange change = new BulkChange(filter, kind, filter.select(jobs, kind), notices, refusals);
         change.reportLeftOut();
@@ -54,12 +56,12 @@ final class BulkChange {
         if (kind == JobChange.RETRY) {
             tellLeftOut(refusals, chosen.unaffected(), "a job that has undone its steps never runs again");
         } else if (kind == JobChange.RUN_NOW) {
-            tellLeftOut(notices, chosen.unaffected(), JobChangeCommand.Retry.SLEEP_GOES_ON);
+            tellLeftOut(notices, chosen.unaffected(), SLEEP_GOES_ON);
         }
     }
 
     /** Prints what the change will do if that needs a confirmation, and returns whether it does. */
-    boolean warn(PrintWriter err) {
+    public boolean warn(PrintWriter err) {
         if (kind == JobChange.RETRY || chosen.count() == 0) {
             return false;
         }
@@ -82,7 +84,7 @@ final class BulkChange {
         return true;
     }
 
-    void apply(PrintWriter out) {
+    public void apply(PrintWriter out) {
         String pastTense = switch (kind) {
             case RETRY -> "retried";
             case FORGET -> "forgot";

@@ -1,4 +1,4 @@
-package io.unibus.cli.options;
+package io.unibus.cli.job.selection;
 
 import io.unibus.protocol.MalformedException;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.unibus.cli.options;
+package io.unibus.cli.job.selection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

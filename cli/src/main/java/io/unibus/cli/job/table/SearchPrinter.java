@@ -1,6 +1,5 @@
-package io.unibus.cli.job;
+package io.unibus.cli.job.table;
 
-import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.StreamedTable;
 import io.unibus.client.job.JobDetails;
@@ -12,7 +11,7 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /** Prints the jobs of a search as they are found, and ends it when nobody reads them. Each method returns their number. */
-final class SearchPrinter {
+public final class SearchPrinter {
     private static final List<String> HEADINGS =
             List.of("JOB", "SERVICE", "STATE", "ATTEMPTS", "TIME", "BY", "TENANT", "KEY", "TAGS");
     private static final List<Integer> WIDTHS = List.of(32, 12, 20, 8, 20, 10, 10, 12, 0);
@@ -21,13 +20,13 @@ final class SearchPrinter {
     private final JobSearch search;
     private final long limit;
 
-    SearchPrinter(PrintWriter out, JobSearch search, long limit) {
+    public SearchPrinter(PrintWriter out, JobSearch search, long limit) {
         this.out = out;
         this.search = search;
         this.limit = limit;
     }
 
-    long printJson() {
+    public long printJson() {
         out.print('[');
         long count = printEach((job, index) -> out.print(
                 (index == 0 ? "" : ",") + PrintableText.ofJson(JobViews.job(job).toBytes())));
@@ -35,7 +34,7 @@ final class SearchPrinter {
         return count;
     }
 
-    long printTable() {
+    public long printTable() {
         StreamedTable table = new StreamedTable(out, WIDTHS);
         table.row(HEADINGS);
         return printEach((job, index) -> table.row(row(job)));

@@ -1,4 +1,4 @@
-package io.unibus.cli.job;
+package io.unibus.cli.job.selection;
 
 import io.unibus.cli.value.StateArgument;
 import io.unibus.client.job.JobPhase;
@@ -14,8 +14,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Reads {@code --state failed} as {@code --phase failed}. With any other value, {@code --state} names the state directory. */
-final class PhaseArguments implements IParameterPreprocessor, ITypeConverter<JobPhase> {
-    static final String NAMES = "waiting, delayed, running, failed, done or cancelled";
+public final class PhaseArguments implements IParameterPreprocessor, ITypeConverter<JobPhase> {
+    public static final String NAMES = "waiting, delayed, running, failed, done or cancelled";
 
     @Override
     public JobPhase convert(String text) {
