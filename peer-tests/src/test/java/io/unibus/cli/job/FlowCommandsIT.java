@@ -117,7 +117,7 @@ final class FlowCommandsIT {
                         "CHILD " + child + " done page",
                         "SIGNAL ignored, from Alice: approve");
         assertThat(succeed("job show flows " + child)).contains("PARENT " + job.id());
-        assertThat(succeed("job list flows")).contains("2/2 1 signal approve");
+        assertThat(succeed("job list flows")).contains("2/2 2 signal approve");
         assertThat(succeed("job list flows --json")).contains(child, "\"waits_for\":\"signal\"");
         assertThat(scene.run("bob", signal + "yes").exitCode()).isZero();
 
