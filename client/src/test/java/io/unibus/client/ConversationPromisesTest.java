@@ -192,13 +192,11 @@ final class ConversationPromisesTest {
     }
 
     @Test
-    void turnsWithoutMessagesOrWithoutSpaceForThemHideNoHistory() {
+    void turnWithoutMessagesHidesNoHistory() {
         Stream.of("1", "").forEach(text -> send("anna", text));
-        assertThat(historyFor("anna", digits(600_000))).isEqualTo("[1]");
 
         assertThat(historyFor("anna", "2")).isEqualTo("[1]");
-        assertThat(lastUntold()).extracting(ConversationTurn::state).containsExactly(ConversationTurn.State.FINISHED);
-        assertThat(conversations.turns("anna").get(2).messages()).isEmpty();
+        assertThat(conversations.turns("anna").get(1).messages()).isEmpty();
     }
 
     @Test

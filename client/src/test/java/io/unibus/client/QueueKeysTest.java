@@ -113,7 +113,8 @@ final class QueueKeysTest {
     void aWrongPreviousKeyFailsOnlyThoseWhoNeedIt() {
         rekeyInNode(rooms.secret(room, Epoch.FIRST), link -> {
             int rightsField = 2 + link.content().rights().orElseThrow().encode().length;
-            int lastOfPreviousKey = link.bytes().length - RoomLink.SIGNATURE_BYTES - 3 - rightsField;
+            int fieldsOfRules = 3 + 3 + 2;
+            int lastOfPreviousKey = link.bytes().length - RoomLink.SIGNATURE_BYTES - 3 - rightsField - fieldsOfRules;
             return ForgedLinks.signedAgain(RoomLink.parse(ForgedLinks.changed(link, lastOfPreviousKey)), owner);
         });
         rooms.rekey(room);

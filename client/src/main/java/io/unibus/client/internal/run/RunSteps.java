@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The steps, spawns and waits of one run of a handler. It takes them through the {@link RunOrder}. Thread-safe. */
-public final class RunSteps {
+public final class RunSteps implements UndoRun.StepRunner {
     /** A job whose run a child process can take over. */
     public interface Provider {
         RunSteps steps();
@@ -53,7 +53,7 @@ public final class RunSteps {
 
     /** Creates a run on the handler's thread. */
     public RunSteps(IncomingJob job, RunHost host) {
-        this(job, host, host.isUndoing() ? Optional.of(new UndoRun(job, host)) : Optional.empty());
+        this(job, host, host.isUndoing() ? Optional.of(new UndoRun(job, host, past -> new RunSteps(job, host, past, Optional.empty()))) : Optional.empty());
     }
 
     private RunSteps(IncomingJob job, RunHost host, Optional<UndoRun> undoing) {
@@ -64,7 +64,7 @@ public final class RunSteps {
                 undoing);
     }
 
-    RunSteps(IncomingJob job, RunHost host, Supplier<List<RunEvent>> past, Optional<UndoRun> undoing) {
+    private RunSteps(IncomingJob job, RunHost host, Supplier<List<RunEvent>> past, Optional<UndoRun> undoing) {
         this.job = job;
         this.undoing = undoing;
         this.host = host;
@@ -87,6 +87,7 @@ public final class RunSteps {
     }
 
     /** Runs a handler, and then calls {@link #finish}. An error that fails the run is thrown even if the handler has caught it. */
+    @Override
     public void run(JobHandler handler) throws Exception {
         hasHandler = true;
         if (undoing.isPresent()) {
@@ -135,6 +136,7 @@ public final class RunSteps {
     }
 
     /** Implements {@link IncomingJob#step(String, Callable)} and its variants. */
+    @Override
     public <T> T step(
             String name, StepValue<T> form, Optional<StepOption> option, Optional<Duration> timeout, Callable<T> work)
             throws Exception {
@@ -195,6 +197,7 @@ public final class RunSteps {
     }
 
     /** Returns the step whose work has thrown an error or one of its causes. */
+    @Override
     public Optional<String> stepOf(Throwable thrown) {
         return undoing.isPresent() ? undoing.get().stepOf(thrown) : failures.stepOf(thrown);
     }

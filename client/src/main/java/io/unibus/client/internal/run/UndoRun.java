@@ -8,20 +8,34 @@ import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobSleepException;
 import io.unibus.client.job.StepOption;
 import io.unibus.client.job.StepUndo;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The run of a job that is undoing. It replays the handler up to the last step whose undo is due. Inside the call of that step, a second
- * {@link RunSteps} then runs the undos. Thread-safe.
+ * run of steps then runs the undos. Thread-safe.
  */
 final class UndoRun {
+    /** The run of steps in which the undos take place. */
+    interface StepRunner {
+        void run(JobHandler handler) throws Exception;
+
+        <T> T step(String name, StepValue<T> form, Optional<StepOption> option, Optional<Duration> timeout, Callable<T> work) throws Exception;
+
+        Optional<String> stepOf(Throwable thrown);
+    }
+
     private final IncomingJob job;
     private final RunHost host;
     private final UndoReplayHost replay;
+    private final Function<Supplier<List<RunEvent>>, StepRunner> runnerAfter;
 
     /** The options of the stored steps that the replay has met, in any order. */
     private final Map<String, StepOption> met = new ConcurrentHashMap<>();
@@ -30,9 +44,11 @@ final class UndoRun {
     private final CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
 
     private volatile List<String> due = List.of();
-    private volatile Optional<RunSteps> undos = Optional.empty();
+    private volatile Optional<StepRunner> undos = Optional.empty();
 
-    UndoRun(IncomingJob job, RunHost host) {
+    /** @param runnerAfter makes a run of steps that has these past events */
+    UndoRun(IncomingJob job, RunHost host, Function<Supplier<List<RunEvent>>, StepRunner> runnerAfter) {
+        this.runnerAfter = runnerAfter;
         this.job = job;
         this.host = host;
         this.replay = new UndoReplayHost(host);
@@ -106,7 +122,7 @@ final class UndoRun {
             return false;
         }
         try {
-            RunSteps steps = new RunSteps(job, host, replay::eventsOfUndos, Optional.empty());
+            StepRunner steps = runnerAfter.apply(replay::eventsOfUndos);
             undos = Optional.of(steps);
             steps.run(same -> undoAll(steps, whyUnmet));
             outcome.complete(Optional.empty());
@@ -118,7 +134,7 @@ final class UndoRun {
         return true;
     }
 
-    private void undoAll(RunSteps steps, String whyUnmet) throws Exception {
+    private void undoAll(StepRunner steps, String whyUnmet) throws Exception {
         List<String> stored = host.steps(0);
         List<String> left = host.dueUndos();
         for (int i = stored.size() - 1; i >= 0; i--) {

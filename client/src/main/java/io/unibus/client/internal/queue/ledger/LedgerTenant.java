@@ -1,8 +1,11 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
 
 /** The share of one tenant in a service. The jobs without a tenant have the one with the empty name. */
 public final class LedgerTenant {
@@ -12,11 +15,29 @@ public final class LedgerTenant {
 
     static final int RATE_RESOLUTION = 8;
 
+    /** The ready jobs of one tenant and submitter. It is never empty. */
+    static final class Lane {
+        final LedgerTenant tenant;
+        final Endpoint submitter;
+
+        /** The lanes of its submitter, among which it stands unless its tenant rests. */
+        final Set<Lane> line;
+
+        final NavigableSet<LedgerJob> jobs;
+
+        Lane(LedgerTenant tenant, Endpoint submitter, Set<Lane> line, NavigableSet<LedgerJob> jobs) {
+            this.tenant = tenant;
+            this.submitter = submitter;
+            this.line = line;
+            this.jobs = jobs;
+        }
+    }
+
     final String name;
     final RateWindow rate = new RateWindow(RATE_RESOLUTION);
 
     /** One for each submitter of which it has ready jobs. */
-    final List<SubmitterBacklog.Lane> lanes = new ArrayList<>(1);
+    final List<Lane> lanes = new ArrayList<>(1);
 
     /** Its open and failed jobs. */
     int jobs;

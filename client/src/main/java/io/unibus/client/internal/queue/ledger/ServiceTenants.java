@@ -160,13 +160,13 @@ final class ServiceTenants {
         if (tenant.restsUntil > 0) {
             resting.remove(tenant);
         } else {
-            tenant.lanes.forEach(lane -> lane.backlog.lanes.remove(lane));
+            tenant.lanes.forEach(lane -> lane.line.remove(lane));
         }
         change.run();
         if (tenant.restsUntil > 0) {
             resting.add(tenant);
         } else {
-            tenant.lanes.forEach(lane -> lane.backlog.lanes.add(lane));
+            tenant.lanes.forEach(lane -> lane.line.add(lane));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.queue.ledger.LedgerTenant.Lane;
 import java.util.Comparator;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -20,22 +21,10 @@ final class SubmitterBacklog {
     /** Orders the first lanes of several submitters, which may be those of one tenant. */
     static final Comparator<Lane> BY_NEXT_JOB = BY_SHARE.thenComparing(lane -> lane.jobs.first(), BY_PRIORITY);
 
-    /** The ready jobs of one tenant and submitter. It is never empty. */
-    static final class Lane {
-        final LedgerTenant tenant;
-        final SubmitterBacklog backlog;
-        final NavigableSet<LedgerJob> jobs = new TreeSet<>(BY_PRIORITY);
-
-        private Lane(LedgerTenant tenant, SubmitterBacklog backlog) {
-            this.tenant = tenant;
-            this.backlog = backlog;
-        }
-    }
-
     final NavigableSet<LedgerJob> delayed = new TreeSet<>(BY_DUE_TIME);
     final NavigableSet<LedgerJob> suspects = new TreeSet<>(BY_TOLERANCE);
 
-    /** The lanes of the tenants that do not rest. {@link ServiceTenants} sorts a lane anew when its tenant changes. */
+    /** The lanes of the tenants that do not rest. A lane is sorted anew when its tenant changes. */
     final NavigableSet<Lane> lanes = new TreeSet<>(BY_SHARE);
 
     /** The number of jobs in all its lanes. */
@@ -43,7 +32,7 @@ final class SubmitterBacklog {
 
     void add(LedgerJob job, LedgerTenant tenant) {
         if (isInLane(job)) {
-            ready += laneOf(tenant).orElseGet(() -> addLane(tenant)).jobs.add(job) ? 1 : 0;
+            ready += laneOf(job, tenant).orElseGet(() -> addLane(job, tenant)).jobs.add(job) ? 1 : 0;
         } else {
             setOf(job).add(job);
         }
@@ -54,7 +43,7 @@ final class SubmitterBacklog {
         if (!isInLane(job)) {
             return setOf(job).remove(job);
         }
-        Lane lane = laneOf(tenant).orElse(null);
+        Lane lane = laneOf(job, tenant).orElse(null);
         if (lane == null || !lane.jobs.remove(job)) {
             return false;
         }
@@ -68,7 +57,7 @@ final class SubmitterBacklog {
 
     boolean contains(LedgerJob job, LedgerTenant tenant) {
         return isInLane(job)
-                ? laneOf(tenant)
+                ? laneOf(job, tenant)
                         .filter(lane -> lane.jobs.contains(job) && lanes.contains(lane) == (tenant.restsUntil == 0))
                         .isPresent()
                 : setOf(job).contains(job);
@@ -82,17 +71,17 @@ final class SubmitterBacklog {
         return job.isSuspect() ? suspects : delayed;
     }
 
-    private Optional<Lane> laneOf(LedgerTenant tenant) {
+    private static Optional<Lane> laneOf(LedgerJob job, LedgerTenant tenant) {
         for (Lane lane : tenant.lanes) {
-            if (lane.backlog.equals(this)) {
+            if (lane.submitter.equals(job.source().submitter())) {
                 return Optional.of(lane);
             }
         }
         return Optional.empty();
     }
 
-    private Lane addLane(LedgerTenant tenant) {
-        Lane lane = new Lane(tenant, this);
+    private Lane addLane(LedgerJob job, LedgerTenant tenant) {
+        Lane lane = new Lane(tenant, job.source().submitter(), lanes, new TreeSet<>(BY_PRIORITY));
         tenant.lanes.add(lane);
         if (tenant.restsUntil == 0) {
             lanes.add(lane);
