@@ -27,6 +27,7 @@ import io.unibus.protocol.frame.MessageType;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -116,7 +117,7 @@ final class SubmitRulesTest {
     void scheduleSkipsATickWhileItsLastJobIsOpen() {
         long time = log.now;
         log.write(BOB, new QueueRecord.Schedule("sync", "* * * * *", "UTC", unique(time)));
-        BinaryId schedule = log.state().schedules().get("sync").source().record().id();
+        BinaryId schedule = Objects.requireNonNull(log.state().schedules().get("sync")).source().record().id();
         log.now += 10;
         log.write(CAROL, new QueueRecord.Tick("sync", schedule, time, time + 1), new QueueRecord.Tick("sync", schedule, time + 1, time + 2));
         assertThat(log.state().jobs()).map(LedgerJob::submitted).containsExactly(time);

@@ -18,6 +18,7 @@ import io.unibus.client.internal.queue.record.TenantLimits;
 import io.unibus.client.job.IfBusy;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -91,7 +92,7 @@ final class TenantRulesTest {
         submit("other");
         assertThat(tenantsOf(log.jobsOf(CAROL, take(8, 0, 2)))).containsExactly("other");
 
-        long opens = log.state().services().get("work").nextStart(take(8, 0, 2), log.state().writer(CAROL), log.now);
+        long opens = Objects.requireNonNull(log.state().services().get("work")).nextStart(take(8, 0, 2), log.state().writer(CAROL), log.now);
         assertThat(opens - log.now).isBetween(60_000L, 67_501L);
         log.now = opens - 1;
         assertThat(log.jobsOf(CAROL, take(8, 0, 2))).isEmpty();
@@ -119,7 +120,7 @@ final class TenantRulesTest {
         BinaryId id = submit("");
 
         assertThat(log.verdict(ALICE, new QueueRecord.Pause("work", true))).isEqualTo(IGNORED);
-        assertThat(log.state().services().get("work").pause()).contains(pause);
+        assertThat(Objects.requireNonNull(log.state().services().get("work")).pause()).contains(pause);
         assertThat(log.take(1)).isEmpty();
         log.write(ALICE, new QueueRecord.Pause("work", false));
         assertThat(log.take(1)).containsExactly(id);
