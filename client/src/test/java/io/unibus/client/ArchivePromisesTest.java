@@ -200,7 +200,8 @@ final class ArchivePromisesTest {
     @Test
     void oldQueueReplaysEachPartOnceForAnyOrderOfLookups() {
         scene.work(world.bob, Duration.ZERO);
-        List<JobRequest> keyed = IntStream.range(0, 6).mapToObj(i -> JOB.key("k" + i)).toList();
+        List<JobRequest> keyed =
+                IntStream.range(0, 6).mapToObj(i -> JOB.key("k" + i)).toList();
         for (JobRequest request : keyed) {
             finish(request);
             if (request.equals(keyed.get(2)) || request.equals(keyed.get(5))) {
@@ -250,7 +251,8 @@ final class ArchivePromisesTest {
 
         files.isUnavailable = false;
         scene.trim();
-        assertThat(newcomer().find(id).orElseThrow().await(LONG).content().size()).isEqualTo(530_000);
+        assertThat(newcomer().find(id).orElseThrow().await(LONG).content().size())
+                .isEqualTo(530_000);
     }
 
     @Test
@@ -291,7 +293,10 @@ final class ArchivePromisesTest {
         JobQueue later = newcomer();
         assertThat(later.find(lost)).isEmpty();
         assertThat(later.find(saved)).isPresent();
-        assertThat(later.stats().retention().warnings()).singleElement().asString().contains("may be missing");
+        assertThat(later.stats().retention().warnings())
+                .singleElement()
+                .asString()
+                .contains("may be missing");
         assertThat(QueueAdmin.of(later).stories().endedSince())
                 .isPresent()
                 .isEqualTo(later.stats().retention().jobsLostUntil());
@@ -304,7 +309,8 @@ final class ArchivePromisesTest {
         scene.trim();
         files.maxBytes = files.bytes() + (1 << 20);
         scene.jobs(world.bob).work("render", run -> run.reply(MessageType.BYTES, new byte[1 << 20]));
-        CompletableFuture<JobResult> result = scene.submit(JobRequest.to("render")).result();
+        CompletableFuture<JobResult> result =
+                scene.submit(JobRequest.to("render")).result();
         world.time.pass(MOMENT);
         assertThat(result).isNotDone();
 

@@ -364,7 +364,9 @@ final class FlowPromisesTest {
                 "queue-full", () -> IntStream.range(0, 20).forEach(i -> seen.signal("n" + i, "x".repeat(60_000))));
 
         assertThat(seen.signal("n0", "x".repeat(60_000))).as("a repetition").isFalse();
-        assertRefused("signal-ignored", () -> seen.signal("go", "x".repeat(60_000))); // it has the space of what the job waits for
+        assertRefused(
+                "signal-ignored",
+                () -> seen.signal("go", "x".repeat(60_000))); // it has the space of what the job waits for
         assertThat(seenBy(world.bob, job.id()).signal("early", "")).isTrue();
         JobHandle idle = seenBy(world.carol, scene.submit(JOB).id());
         world.time.pass(Duration.ofSeconds(1));

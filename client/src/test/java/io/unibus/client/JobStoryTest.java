@@ -202,6 +202,8 @@ final class JobStoryTest {
         assertThat(story.missing()).isEqualTo(4);
         assertThat(all(StoryEvent.Answer.class, story).get(0).outcome()).isEqualTo(StoryEvent.Reception.UNKNOWN);
         assertThat(seenBy(world.carol, job).stepValue("early")).isEmpty();
-        assertThat(stories().endedSince()).as("no ended job was in the trimmed part").isEmpty();
+        assertThat(stories().endedSince())
+                .as("no ended job was in the trimmed part")
+                .isEmpty();
     }
 }

@@ -77,7 +77,9 @@ final class LongListsTest {
         List<JobHandle> handles = new ArrayList<>();
 
         assertThat(framesOf(() -> handles.addAll(jobs.submitAll(mixed)))).isLessThanOrEqualTo(3 * plain);
-        assertThat(handles).extracting(job -> job.info().key()).isEqualTo(mixed.stream().map(JobRequest::key).toList());
+        assertThat(handles)
+                .extracting(job -> job.info().key())
+                .isEqualTo(mixed.stream().map(JobRequest::key).toList());
     }
 
     @Test
@@ -98,7 +100,8 @@ final class LongListsTest {
 
     @Test
     void mixedListThatFillsTheQueueHasStoredJustItsFirstJobs() {
-        List<JobRequest> mixed = list(1_000, i -> NOBODY.text("x".repeat(1_000)).delay(i % 3 == 0 ? DAY : Duration.ZERO));
+        List<JobRequest> mixed =
+                list(1_000, i -> NOBODY.text("x".repeat(1_000)).delay(i % 3 == 0 ? DAY : Duration.ZERO));
 
         BulkSubmitException full = assertThrows(BulkSubmitException.class, () -> jobs.submitAll(mixed));
 
@@ -109,7 +112,9 @@ final class LongListsTest {
     @Test
     void childrenWithMixedDelaysNeedFewFrames() {
         resize(8);
-        scene.work(world.bob, job -> job.join(job.spawnAll("part", list(400, i -> NOBODY.delay(DAY.multipliedBy(i % 2))))));
+        scene.work(
+                world.bob,
+                job -> job.join(job.spawnAll("part", list(400, i -> NOBODY.delay(DAY.multipliedBy(i % 2))))));
 
         assertThat(framesOf(() -> {
                     JobHandle job = scene.submit(JOB);

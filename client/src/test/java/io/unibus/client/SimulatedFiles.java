@@ -82,7 +82,8 @@ final class SimulatedFiles {
             Optional<SealedDescriptor> descriptor =
                     JsonObject.parseAnswer(request.body()).string("descriptor").map(SealedDescriptor::new);
             file = new File(
-                    new FileStatus(begun.id(), begun.sender(), begun.reservation(), time.instant(), descriptor, List.of()),
+                    new FileStatus(
+                            begun.id(), begun.sender(), begun.reservation(), time.instant(), descriptor, List.of()),
                     file.chunks());
             files.put(path.get(3), file);
         }
@@ -95,7 +96,10 @@ final class SimulatedFiles {
             return new Answer(204, "text/plain", new byte[0]);
         }
         chunkReads++;
-        return new Answer(200, FileReservation.CHUNK_TYPE, Objects.requireNonNull(file.chunks().get(number)));
+        return new Answer(
+                200,
+                FileReservation.CHUNK_TYPE,
+                Objects.requireNonNull(file.chunks().get(number)));
     }
 
     private Answer reserve(String id, Request request) {

@@ -165,7 +165,8 @@ final class SimulatedNode {
             onPage.accept(page.body().length);
             return page;
         }
-        if (room.filter(named -> named.policy().isQueue()).isPresent() && List.of("checkpoints", "frames", "files").contains(path.get(2))) {
+        if (room.filter(named -> named.policy().isQueue()).isPresent()
+                && List.of("checkpoints", "frames", "files").contains(path.get(2))) {
             return queue(room.get()).answer(request);
         }
         Answer answer = routes.answer(request);

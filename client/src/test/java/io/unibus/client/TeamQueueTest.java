@@ -146,7 +146,13 @@ final class TeamQueueTest {
         JobHandle job = scene.submit(JOB.text("held"));
 
         assertThat(obstacleOf(job).map(StartObstacle::kind)).contains(StartObstacle.Kind.PAUSED);
-        assertThat(scene.jobs(world.alice).stats().services().get(0).pause().orElseThrow().member())
+        assertThat(scene.jobs(world.alice)
+                        .stats()
+                        .services()
+                        .get(0)
+                        .pause()
+                        .orElseThrow()
+                        .member())
                 .isEqualTo(world.carol.endpoint());
         assertThat(scene.jobs(world.bob).resume("work")).isTrue();
         assertThat(job.await(MOMENT).text()).isEqualTo("held");

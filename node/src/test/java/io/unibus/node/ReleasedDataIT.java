@@ -482,13 +482,13 @@ final class ReleasedDataIT {
     @CsvSource({"0.3, sqlite, 1", "0.4, kv, 2", "0.5, sqlite, 3", "0.6, kv, 3", "0.7, sqlite, 4", "0.7, kv, 4"})
     void upgradedQueuesFinishTheJobsThatWaited(String version, String store, int kinds) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
-        List<String> queues = List.of("team.queue", "team.flows", "team.shop", "team.resized")
-                .subList(0, kinds);
+        List<String> queues =
+                List.of("team.queue", "team.flows", "team.shop", "team.resized").subList(0, kinds);
 
         try (TestNode node = fixture.startNode()) {
             String asAlice = " --url " + node.http() + " --identity " + fixture.seed("alice");
-            queues.forEach(queue ->
-                    assertThat(run("room upgrade " + queue + asAlice)).contains("now has"));
+            queues.forEach(
+                    queue -> assertThat(run("room upgrade " + queue + asAlice)).contains("now has"));
 
             assertQueueContinues(fixture, node);
             List.<BiConsumer<ReleaseFixture, TestNode>>of(

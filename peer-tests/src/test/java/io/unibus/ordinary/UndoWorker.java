@@ -27,7 +27,9 @@ final class UndoWorker {
 
     public static void main(String[] arguments) throws IOException {
         try (UnibusClient client = UnibusClient.builder().stateless().connect()) {
-            client.room("orders").jobs().work(ServiceOffer.named("order").concurrency(16).parkAtOnce(true), UndoWorker::handle);
+            client.room("orders")
+                    .jobs()
+                    .work(ServiceOffer.named("order").concurrency(16).parkAtOnce(true), UndoWorker::handle);
             System.in.readAllBytes();
         }
     }

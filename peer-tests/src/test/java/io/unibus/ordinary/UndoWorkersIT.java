@@ -175,7 +175,8 @@ final class UndoWorkersIT {
     private void assertEnd(JobHandle job, String code, String name, String effects) {
         assertThatThrownBy(() -> job.await(HangLimit.DURATION))
                 .isInstanceOfSatisfying(
-                        CallException.class, error -> assertThat(error.code()).as(error.getMessage()).isEqualTo(code));
+                        CallException.class,
+                        error -> assertThat(error.code()).as(error.getMessage()).isEqualTo(code));
         assertThat(effectsOf(name)).isEqualTo(effects);
     }
 

@@ -97,7 +97,8 @@ final class TeamWorkersIT {
         Polling.everyMillis(20)
                 .await("the wait", () -> job.details().awaitedSignal().isPresent());
 
-        assertThatThrownBy(() -> rooms.get(1).jobs().find(job.id()).orElseThrow().signal("go", "guest"))
+        assertThatThrownBy(
+                        () -> rooms.get(1).jobs().find(job.id()).orElseThrow().signal("go", "guest"))
                 .isInstanceOfSatisfying(
                         ProblemException.class, e -> assertThat(e.code()).isEqualTo("signal-ignored"));
         rooms.get(2).jobs().find(job.id()).orElseThrow().signal("go", "manager");
@@ -150,7 +151,8 @@ final class TeamWorkersIT {
 
         JobHandle job = room.jobs().submit(JobRequest.to("import").attempts(1));
 
-        assertThat(job.await(HangLimit.DURATION.multipliedBy(FullTier.size(1, 5))).text())
+        assertThat(job.await(HangLimit.DURATION.multipliedBy(FullTier.size(1, 5)))
+                        .text())
                 .isEqualTo("true");
         assertThat(job.details().childCounts()).isEqualTo(new JobDetails.ChildCounts(0, count, 0));
     }

@@ -158,7 +158,8 @@ final class FakeFlowsTest {
 
         assertFails("invalid-child", new FakeJob("").childHandler("read", nest), nest);
         assertFails("invalid-child", new FakeJob(""), job -> job.spawn("one", READ.key("k")));
-        assertFails("too-many-children", new FakeJob(""), job -> job.spawnAll("all", Collections.nCopies(100_001, READ)));
+        assertFails(
+                "too-many-children", new FakeJob(""), job -> job.spawnAll("all", Collections.nCopies(100_001, READ)));
         assertFails("child-unknown", new FakeJob(""), job -> job.join(List.of(new ChildJob("other", "7"))));
         assertFails("too-large", new FakeJob(""), job -> job.emit("x".repeat(65_537)));
     }

@@ -89,7 +89,8 @@ final class FakeUndosTest {
     void finalFailureUndoesAllBranches() {
         ExecutorService threads = Executors.newCachedThreadPool();
         JobHandler handler = run -> {
-            Future<String> waiting = threads.submit(() -> run.waitForSignal("never").text());
+            Future<String> waiting =
+                    threads.submit(() -> run.waitForSignal("never").text());
             reserve(run, "a");
             threads.submit(() -> {
                         reserve(run, "b");

@@ -123,7 +123,9 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
                 "  unibus job cancel team.jobs --state waiting,delayed --service mail"
             })
     static final class Cancel extends JobChangeCommand {
-        @Option(names = "--force", description = "Skip the undos, so that the effects of the steps stay. Only for managers.")
+        @Option(
+                names = "--force",
+                description = "Skip the undos, so that the effects of the steps stay. Only for managers.")
         private boolean force;
 
         @Override
@@ -147,7 +149,9 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
             if (now.undo().isPresent() && !force) {
                 return outcomeOf(job, now, now.undo().get());
             }
-            return (now.phase() == JobPhase.CANCELLED ? "is cancelled" : "is cancelled as soon as its handler has stopped")
+            return (now.phase() == JobPhase.CANCELLED
+                            ? "is cancelled"
+                            : "is cancelled as soon as its handler has stopped")
                     + (hasUndos ? ", and a worker then undoes its steps" : "")
                     + (skipsUndos ? ", and its undos are skipped" : "");
         }

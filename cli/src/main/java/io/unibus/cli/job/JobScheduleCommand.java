@@ -69,7 +69,8 @@ final class JobScheduleCommand extends JobRoomCommand {
             names = "--if-busy",
             paramLabel = "CHOICE",
             converter = JobOptions.IfBusyConverter.class,
-            description = "With skip, leave out a tick while the last job is open. Default: wait, so each tick makes a job.")
+            description =
+                    "With skip, leave out a tick while the last job is open. Default: wait, so each tick makes a job.")
     private IfBusy ifBusy = IfBusy.WAIT;
 
     @Mixin

@@ -98,7 +98,8 @@ abstract class RoomSubcommand extends PeerCommand {
         try (UnibusClient bus = bus(peer().identity(), notices()).connect()) {
             bus.room(queue).applyRights();
         } catch (ClientException e) {
-            notices().tell("the change is signed, but the queue applies it only from its next write: " + e.getMessage());
+            notices()
+                    .tell("the change is signed, but the queue applies it only from its next write: " + e.getMessage());
         }
     }
 

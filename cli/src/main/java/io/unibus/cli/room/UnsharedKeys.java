@@ -18,7 +18,8 @@ public final class UnsharedKeys {
                 .flatMap(rooms::verify)
                 .map(VerifiedChain::state)
                 .filter(ChainState::hasSecondRules)
-                .map(queue -> "without manage, the job keys of this member are not shared in " + queue.subject()
-                        + ": another identity with the same key gets a second job. For your own web server, add manage");
+                .map(
+                        queue -> "without manage, the job keys of this member are not shared in " + queue.subject()
+                                + ": another identity with the same key gets a second job. For your own web server, add manage");
     }
 }

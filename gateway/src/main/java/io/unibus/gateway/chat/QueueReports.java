@@ -34,7 +34,8 @@ final class QueueReports {
 
     /** Returns the {@code services} whose jobs this member may change, whoever has submitted them. */
     static JsonMap managed(JobQueue queue) {
-        return Json.object().with("services", JsonViews.list(QueueAdmin.of(queue).managedServices(), Json::of));
+        return Json.object()
+                .with("services", JsonViews.list(QueueAdmin.of(queue).managedServices(), Json::of));
     }
 
     static JsonMap health(JobQueue queue) {

@@ -17,7 +17,9 @@ public final class StoryViews {
         return Json.object()
                 .with("story", JsonViews.list(story.events(), StoryViews::event))
                 .with("story_missing", story.missing())
-                .withOptional("archived_by", story.archivedBy().map(author -> author.member().nkey()));
+                .withOptional(
+                        "archived_by",
+                        story.archivedBy().map(author -> author.member().nkey()));
     }
 
     public static JsonMap event(StoryEvent event) {

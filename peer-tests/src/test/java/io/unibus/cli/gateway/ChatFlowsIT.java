@@ -53,7 +53,10 @@ class ChatFlowsIT {
 
             script.on("go on", turns::release)
                     .on("wake the job", () -> asking.signal("other", ""))
-                    .on("answer elsewhere", () -> assertThatThrownBy(() -> asking.signal("second", "no")).hasMessageContaining("ignores yours"))
+                    .on(
+                            "answer elsewhere",
+                            () -> assertThatThrownBy(() -> asking.signal("second", "no"))
+                                    .hasMessageContaining("ignores yours"))
                     .run(chat.inputReader(UTF_8).readLine(), MARKUP);
         }
     }

@@ -53,7 +53,8 @@ final class EndedJobsIT {
         Process result = scene.start("bob", "job result queue " + order.id().substring(0, 8));
         assertThat(result.getInputStream()).hasContent("receipt-17");
         assertThat(succeed("job list queue --state done --limit 100")).contains(order.id(), mails.get(29));
-        assertThat(succeed("job show queue " + mails.get(0) + " --json")).contains("\"story_missing\":0", "archived_by");
+        assertThat(succeed("job show queue " + mails.get(0) + " --json"))
+                .contains("\"story_missing\":0", "archived_by");
         assertThat(succeed("file list queue --all")).contains("archive of ended jobs");
         assertThat(stories.endedSince()).isEmpty();
         assertThat(jobs.stats().retention().archiveFullness()).isBetween(0.3, 0.75);

@@ -47,14 +47,17 @@ final class EndedJobsScaleIT {
         long usual = millisOf("job show queue " + open, open);
         assertThat(millisOf("job show queue " + first.get(0), "mail")).isLessThan(3 * usual + 250);
         assertThat(millisOf("job show queue --key mail-0", "mail")).isLessThan(3 * usual + 250);
-        assertThat(millisOf("job list queue --state done --tag order=1", first.get(0))).isLessThan(10 * usual);
+        assertThat(millisOf("job list queue --state done --tag order=1", first.get(0)))
+                .isLessThan(10 * usual);
         assertThat(jobs.stats().retention().jobsLostUntil()).isEmpty();
     }
 
     /** Gives only every twentieth job a key, since the queue holds each for a day. */
     private static JobRequest mail(int number) {
-        JobRequest request =
-                JobRequest.to("mail").text("to " + number).tenant("t" + number % 50).tag("order", "" + number);
+        JobRequest request = JobRequest.to("mail")
+                .text("to " + number)
+                .tenant("t" + number % 50)
+                .tag("order", "" + number);
         return number % 20 == 0 ? request.key("mail-" + number) : request;
     }
 

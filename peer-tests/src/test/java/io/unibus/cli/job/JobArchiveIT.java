@@ -97,7 +97,9 @@ final class JobArchiveIT {
             }
         }
 
-        assertThat(succeed("job show queue --json " + ids.get(ids.size() / 2))).as("trims").contains("archived_by");
+        assertThat(succeed("job show queue --json " + ids.get(ids.size() / 2)))
+                .as("trims")
+                .contains("archived_by");
         assertThat(archived().stream().sorted()).isEqualTo(ids.stream().sorted().toList());
         assertThat(scene.run("bob", "job list queue", "--archive", file.toString())
                         .err())

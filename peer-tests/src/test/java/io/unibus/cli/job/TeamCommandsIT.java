@@ -85,7 +85,9 @@ final class TeamCommandsIT {
         jobs.submit(JobRequest.to("ship").key("ship-1")).cancel();
         String second = run("job submit shop ship --key ship-1 x", 0);
 
-        assertThat(scene.run("alice", "job submit shop ship --key ship-1 x").out().strip())
+        assertThat(scene.run("alice", "job submit shop ship --key ship-1 x")
+                        .out()
+                        .strip())
                 .isEqualTo(second);
         assertThat(run("job show shop --key ship-1", 0)).startsWith("JOB " + second);
     }
@@ -181,9 +183,11 @@ final class TeamCommandsIT {
         await(failing, job -> job.phase() == JobPhase.FAILED);
         run("job pause shop order", 0);
 
-        assertThat(run("job cancel shop " + single.id(), 0)).endsWith("is cancelled, and a worker now undoes its steps");
+        assertThat(run("job cancel shop " + single.id(), 0))
+                .endsWith("is cancelled, and a worker now undoes its steps");
         assertThat(run("job show shop " + single.id(), 0)).contains("STATE waiting (undoing)", "CANCELLED BY Bob");
-        assertThat(run("job cancel shop --force " + forced.id(), 0)).endsWith("is cancelled, and its undos are skipped");
+        assertThat(run("job cancel shop --force " + forced.id(), 0))
+                .endsWith("is cancelled, and its undos are skipped");
         assertThat(run("job cancel shop --service order --yes", 0)).contains("a worker now undoes: 1");
         assertThat(run("job retry shop " + failing.id(), 1)).contains("(job-undone)");
         assertThat(run("job retry shop --service order", 1)).contains("1 job is left out: a job that has undone");
@@ -246,10 +250,12 @@ final class TeamCommandsIT {
         JobHandle parent = jobs.submit(JobRequest.to("script").tenant("globex").tag("order-id", "7"));
 
         assertThat(parent.await(HangLimit.DURATION).text()).isEqualTo("other{order-id=7, page=1}|globex|7|\n");
-        JobRequest child = handle(parent.details().children().get(0).id()).request().orElseThrow();
+        JobRequest child =
+                handle(parent.details().children().get(0).id()).request().orElseThrow();
         assertThat(child.hasChosenAttempts()).isFalse();
         assertThat(child.tags()).isEqualTo(Map.of("order-id", "7", "page", "1"));
-        assertThat(run("job show shop " + parent.id(), 0)).contains("CHILDREN 1: 1 done, 0 failed or cancelled, 0 open");
+        assertThat(run("job show shop " + parent.id(), 0))
+                .contains("CHILDREN 1: 1 done, 0 failed or cancelled, 0 open");
         assertThat(running.details().phase()).isEqualTo(JobPhase.RUNNING);
         assertThat(run("job show shop " + behind.id(), 0)).contains("tenant acme has reached the limit of 1");
         serve.toHandle().destroy();

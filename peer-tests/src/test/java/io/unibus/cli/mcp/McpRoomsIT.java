@@ -274,7 +274,8 @@ final class McpRoomsIT {
         JobRequest index = JobRequest.to("index").group("doc").ifBusy(IfBusy.REPLACE);
         room.jobs().pause("index");
         room.jobs().work("index", job -> job.reply(job.text()));
-        String read = "'room':'replaced','job_id':'" + room.jobs().submit(index.text("old")).id() + "'";
+        String read = "'room':'replaced','job_id':'"
+                + room.jobs().submit(index.text("old")).id() + "'";
         String last = room.jobs().submit(index.text("new")).id();
 
         assertThat(host.use("read", read)).asString().contains(last, "\"state\":\"waiting\"", "is paused");

@@ -37,7 +37,8 @@ final class TeamRolesIT {
 
     @Test
     void managerSharesKeysAndCancelsTheJobsOfOthers() {
-        JobHandle order = scene.queue("shop", SIZE).jobs().submit(JobRequest.to("mail").key("order-1"));
+        JobHandle order =
+                scene.queue("shop", SIZE).jobs().submit(JobRequest.to("mail").key("order-1"));
 
         assertThat(succeed("alice", "room allow shop Bob read,call").err()).contains("not shared");
         assertThat(succeed("alice", "invite shop --name web --may read,call:mail --no-wait")

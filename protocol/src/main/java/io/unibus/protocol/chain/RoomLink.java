@@ -88,7 +88,8 @@ public final class RoomLink {
      */
     public RoomLink requireKnownRules() {
         if (content.rules() > LinkContent.SECOND_RULES) {
-            throw malformed("it gives the queue the rules " + content.rules() + ", of newer software: use a newer unibus");
+            throw malformed(
+                    "it gives the queue the rules " + content.rules() + ", of newer software: use a newer unibus");
         }
         return this;
     }

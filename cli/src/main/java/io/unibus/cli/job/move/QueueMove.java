@@ -127,7 +127,8 @@ public final class QueueMove {
 
     private void keepPaused(String service) {
         if (target.jobs().pause(service)) {
-            notices.accept("service " + service + " is paused in " + target.subject() + " too, until `unibus job resume`");
+            notices.accept(
+                    "service " + service + " is paused in " + target.subject() + " too, until `unibus job resume`");
         }
     }
 

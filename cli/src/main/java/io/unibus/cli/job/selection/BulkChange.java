@@ -11,7 +11,8 @@ import java.util.function.Consumer;
 
 /** One change of the jobs that a filter has chosen, with the words that tell of it. Used once. */
 public final class BulkChange {
-    public static final String SLEEP_GOES_ON = "a job that sleeps, waits for something or is stuck would only wait again";
+    public static final String SLEEP_GOES_ON =
+            "a job that sleeps, waits for something or is stuck would only wait again";
 
     private final JobFilter filter;
     private final JobChange kind;

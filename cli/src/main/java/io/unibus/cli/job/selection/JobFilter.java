@@ -73,7 +73,9 @@ public final class JobFilter {
     public List<JobChange> chosenAmong(List<JobChange> changes) {
         return phases.isEmpty()
                 ? changes.subList(0, 1)
-                : changes.stream().filter(change -> !phasesFor(change).isEmpty()).toList();
+                : changes.stream()
+                        .filter(change -> !phasesFor(change).isEmpty())
+                        .toList();
     }
 
     JobSelection select(JobQueue jobs, JobChange change) {

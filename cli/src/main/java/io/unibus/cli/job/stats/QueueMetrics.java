@@ -100,7 +100,10 @@ public final class QueueMetrics {
         sampleOfRoom(ARCHIVE, "", retention.archiveFullness());
         family(KEYS, "gauge", "Share of the memory for keys that must be held. At 1, jobs with a new key are refused.");
         sampleOfRoom(KEYS, "", retention.keyFullness());
-        family(LOST, "gauge", "Until when ended jobs or their large values were lost early, in seconds since 1970, or 0.");
+        family(
+                LOST,
+                "gauge",
+                "Until when ended jobs or their large values were lost early, in seconds since 1970, or 0.");
         sampleOfRoom(LOST, ",what=\"jobs\"", secondsOf(retention.jobsLostUntil()));
         sampleOfRoom(LOST, ",what=\"values\"", secondsOf(retention.valuesLostUntil()));
         family(UPGRADED, "gauge", "0 while the queue needs `unibus room upgrade`, or else 1.");

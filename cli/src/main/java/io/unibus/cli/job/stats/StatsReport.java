@@ -55,10 +55,12 @@ public record StatsReport(
                 .forEach(service -> out.println("Stuck jobs of " + service.service() + ": " + service.stuck()
                         + ". Their replays diverge: `unibus job list " + room
                         + "` marks them, and `unibus job show` says why."));
-        stats.services().forEach(service -> service.pause()
-                .ifPresent(pause -> out.println(PrintableText.of("The service " + service.service() + " was paused "
-                        + JobCells.pause(pause) + ": `unibus job resume " + room + " " + service.service()
-                        + "` ends that."))));
+        stats.services()
+                .forEach(service -> service.pause()
+                        .ifPresent(pause -> out.println(PrintableText.of("The service " + service.service()
+                                + " was paused "
+                                + JobCells.pause(pause) + ": `unibus job resume " + room + " " + service.service()
+                                + "` ends that."))));
         loads.forEach(load -> load.obstacle()
                 .filter(obstacle -> obstacle.kind() != StartObstacle.Kind.PAUSED)
                 .ifPresent(obstacle -> out.println(

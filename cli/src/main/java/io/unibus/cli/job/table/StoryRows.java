@@ -30,11 +30,14 @@ public final class StoryRows {
             out.println();
             out.println("This story was archived by " + JobCells.member(author.member(), author.name()) + ".");
         });
-        long shown = story.events().stream().filter(StoryEvent.Child.class::isInstance).count();
+        long shown = story.events().stream()
+                .filter(StoryEvent.Child.class::isInstance)
+                .count();
         int children = story.job().childCounts().total();
         if (shown < children) {
             out.println();
-            out.println("This story shows " + shown + " of " + children + " children, and prefers failed and open ones.");
+            out.println(
+                    "This story shows " + shown + " of " + children + " children, and prefers failed and open ones.");
         }
         if (story.missing() > 0) {
             out.println();

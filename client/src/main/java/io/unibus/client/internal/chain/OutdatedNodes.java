@@ -19,7 +19,9 @@ public final class OutdatedNodes {
         } catch (ProblemException e) {
             if (e.hasCode("malformed-" + EncodedLink.WHAT) && e.detail().contains("use a newer unibus")) {
                 ProblemException outdated = new ProblemException(
-                        409, CODE, "The node runs an earlier release, which has no upgraded queues. Upgrade all nodes.");
+                        409,
+                        CODE,
+                        "The node runs an earlier release, which has no upgraded queues. Upgrade all nodes.");
                 outdated.initCause(e);
                 throw outdated;
             }

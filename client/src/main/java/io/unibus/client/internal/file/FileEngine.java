@@ -212,7 +212,8 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public byte[] readChunk(String id, long size, int number) {
-        return run(BoundedWaits.TIMEOUT, transfer -> chunksOf(transfer, id, size).read(number));
+        return run(
+                BoundedWaits.TIMEOUT, transfer -> chunksOf(transfer, id, size).read(number));
     }
 
     private ChunkReader chunksOf(FileTransfer transfer, String id, long size) {

@@ -96,8 +96,8 @@ final class JobControls {
             throw new ProblemException(
                     409,
                     "job-is-child",
-                    "Job " + job.id() + " is a child of job " + job.origin().get().parent()
-                            + ". Retry the root job, which retries its failed children.");
+                    "Job " + job.id() + " is a child of job "
+                            + job.origin().get().parent() + ". Retry the root job, which retries its failed children.");
         }
     }
 }

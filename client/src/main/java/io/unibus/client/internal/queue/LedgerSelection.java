@@ -68,11 +68,12 @@ final class LedgerSelection implements JobSelection {
         int stranded = 0;
         int withUndos = 0;
         for (LedgerJob job : state.jobs()) {
-            List<BinaryId> through = (reachesDescendants(change) ? state.lineOf(job) : List.of(job)).stream()
-                    .takeWhile(one -> one.isOpen() == job.isOpen())
-                    .filter(one -> matching.contains(one) && mayChange(log, own, change, one))
-                    .map(LedgerJob::id)
-                    .toList();
+            List<BinaryId> through = (reachesDescendants(change) ? state.lineOf(job) : List.of(job))
+                    .stream()
+                            .takeWhile(one -> one.isOpen() == job.isOpen())
+                            .filter(one -> matching.contains(one) && mayChange(log, own, change, one))
+                            .map(LedgerJob::id)
+                            .toList();
             withUndos += !through.isEmpty() && JobControls.hasUndos(job) ? 1 : 0;
             if (!matching.contains(job)) {
                 descendants += through.isEmpty() ? 0 : 1;
@@ -104,12 +105,14 @@ final class LedgerSelection implements JobSelection {
             return false;
         }
         if (change == JobChange.RETRY) {
-            return (job.origin().isEmpty() || job.isUndoing()) && own.granted().mayCall(job.terms().service());
+            return (job.origin().isEmpty() || job.isUndoing())
+                    && own.granted().mayCall(job.terms().service());
         }
         // The ledger still takes a former worker for the submitter of the children that it has spawned.
-        return manages || log.live().state().parentOf(job).stream()
-                .allMatch(parent -> (parent.origin().isEmpty() && isOwn(own, parent))
-                        || own.granted().mayServe(parent.terms().service()));
+        return manages
+                || log.live().state().parentOf(job).stream()
+                        .allMatch(parent -> (parent.origin().isEmpty() && isOwn(own, parent))
+                                || own.granted().mayServe(parent.terms().service()));
     }
 
     private static boolean isOwn(OwnRights own, LedgerJob job) {

@@ -60,7 +60,8 @@ final class ObstacleRules {
         if (service.pause().isPresent()) {
             return service.pause()
                     .map(pause -> obstacle(
-                            Kind.PAUSED, nameOf(pause.member()) + " has paused " + name + ", which `unibus job resume` ends"));
+                            Kind.PAUSED,
+                            nameOf(pause.member()) + " has paused " + name + ", which `unibus job resume` ends"));
         }
         Optional<LedgerJob> ahead = service.aheadOf(job);
         if (ahead.isPresent()) {
@@ -152,7 +153,10 @@ final class ObstacleRules {
                 .filter(take -> service.rateOpensAt(take, now) > now - RECENT)
                 .findFirst();
         if (limited.isPresent()) {
-            return obstacle(Kind.RATE_LIMIT, subject + " have reached their rate limit of " + rateOf(limited.get().rate()));
+            return obstacle(
+                    Kind.RATE_LIMIT,
+                    subject + " have reached their rate limit of "
+                            + rateOf(limited.get().rate()));
         }
         if (allowing.stream().anyMatch(one -> one.gotJobs() && Math.abs(now - one.time()) < RECENT)
                 && service.readyFor(allowing.get(0).take()) > 1) {
@@ -175,7 +179,8 @@ final class ObstacleRules {
     private Optional<StartObstacle> limitOfTenant(LedgerJob job, LedgerTenant tenant, List<SeenTake> allowing) {
         String name = job.terms().team().tenant();
         String subject = name.isEmpty() ? "the jobs without a tenant have" : "tenant " + name + " has";
-        List<TenantLimits> limits = allowing.stream().map(one -> one.take().tenants()).toList();
+        List<TenantLimits> limits =
+                allowing.stream().map(one -> one.take().tenants()).toList();
         if (tenant.restsUntil() > now - RECENT) {
             String rate = limits.stream()
                     .map(TenantLimits::rate)
@@ -187,7 +192,8 @@ final class ObstacleRules {
         }
         return !limits.isEmpty() && limits.stream().noneMatch(one -> one.admit(tenant.busy()))
                 ? Optional.of(obstacle(
-                        Kind.TENANT_LIMIT, subject + " reached the limit of " + limits.get(0).places() + " running at once"))
+                        Kind.TENANT_LIMIT,
+                        subject + " reached the limit of " + limits.get(0).places() + " running at once"))
                 : Optional.empty();
     }
 

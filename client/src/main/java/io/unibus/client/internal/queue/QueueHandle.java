@@ -173,7 +173,8 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public JobResult await(Duration limit) {
-        return ResultWaiters.awaitResult(log.host().runtime(), result(), id(), this::infoOfAwaited, limit, results::isReading);
+        return ResultWaiters.awaitResult(
+                log.host().runtime(), result(), id(), this::infoOfAwaited, limit, results::isReading);
     }
 
     /** Returns the state of the job whose result counts for this one. */
@@ -182,7 +183,10 @@ final class QueueHandle implements JobHandle {
         synchronized (live) {
             return job.successor().isEmpty()
                     ? own
-                    : log.ended().known(results.lastSuccessorOf(job)).map(views::infoOf).orElse(own);
+                    : log.ended()
+                            .known(results.lastSuccessorOf(job))
+                            .map(views::infoOf)
+                            .orElse(own);
         }
     }
 
@@ -210,7 +214,8 @@ final class QueueHandle implements JobHandle {
 
     private boolean store(QueueRecord.Signal record) {
         RecordVerdict verdict = reserve.write(record);
-        // The ledger stores signals until a cancelled handler has stopped and its undos have run, but no wait can get them.
+        // The ledger stores signals until a cancelled handler has stopped and its undos have run, but no wait can get
+        // them.
         if (verdict.kind() == RecordVerdict.Kind.IGNORED || hasStopped()) {
             throw ended();
         }
@@ -231,7 +236,9 @@ final class QueueHandle implements JobHandle {
 
     private ProblemException ended() {
         return new ProblemException(
-                409, "job-ended", "Job " + id + " has ended or is ending, and takes no signal. See how with `unibus job show`.");
+                409,
+                "job-ended",
+                "Job " + id + " has ended or is ending, and takes no signal. See how with `unibus job show`.");
     }
 
     /** Refuses a signal that the ledger has dropped for its name, unless the job has the same content from this member. */
@@ -333,7 +340,7 @@ final class QueueHandle implements JobHandle {
         OwnRights own = log.host().epochs().ownRights();
         synchronized (live) {
             if (latest().source().submitter().equals(own.self())
- && !new JobControls(log).manages(job.terms().service())) {
+                    && !new JobControls(log).manages(job.terms().service())) {
                 live.state()
                         .parentOf(job)
                         .filter(parent -> parent.origin().isPresent()

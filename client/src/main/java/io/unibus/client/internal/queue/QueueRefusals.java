@@ -47,8 +47,10 @@ final class QueueRefusals {
                 throw new ProblemException(
                         409,
                         QueueLimits.QUEUE_FULL,
-                        "Queue " + log.host().epochs().sealingState().subject() + " has no space for another key. It holds "
-                                + state.keyCount() + ", and forgets none that has ended within the last day. Submit without a key, wait, or "
+                        "Queue " + log.host().epochs().sealingState().subject()
+                                + " has no space for another key. It holds "
+                                + state.keyCount()
+                                + ", and forgets none that has ended within the last day. Submit without a key, wait, or "
                                 + log.host().growthAdvice() + ".");
             }
         }

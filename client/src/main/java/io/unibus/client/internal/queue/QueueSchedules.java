@@ -47,7 +47,8 @@ final class QueueSchedules {
     JobSchedule put(String name, String cron, ZoneId zone, JobRequest given) {
         JobRequest request = withGroupToSkip(name, given);
         log.host().epochs().ownRights().requireCall(request.service());
-        if (request.ifBusy() != IfBusy.REPLACE && (request.delay().isPresent() || request.at().isPresent())) {
+        if (request.ifBusy() != IfBusy.REPLACE
+                && (request.delay().isPresent() || request.at().isPresent())) {
             throw new MalformedException(
                     "schedule", "its jobs cannot have a delay or a time, since the cron line sets their times");
         }

@@ -135,7 +135,9 @@ final class QueueSearch {
         List<JobInfo> found = new ArrayList<>(idling.atEnd(state ->
                 state.jobs().stream().filter(matches).map(views::infoOf).toList()));
         Collections.reverse(found);
-        log.ended().latest(Clues.ANY.key(key), matches, MAX_WITH_KEY, MAX_WITH_KEY).forEach(job -> found.add(views.infoOf(job)));
+        log.ended()
+                .latest(Clues.ANY.key(key), matches, MAX_WITH_KEY, MAX_WITH_KEY)
+                .forEach(job -> found.add(views.infoOf(job)));
         Map<KeyScope, JobInfo> latest = new LinkedHashMap<>();
         found.forEach(job -> latest.putIfAbsent(new KeyScope(job.submitter(), job.service()), job));
         return List.copyOf(latest.values());
@@ -171,7 +173,11 @@ final class QueueSearch {
             int left = limit - found.size();
             Clues clues = JobFilter.cluesOf(JobQuery.all().phases(phases));
             log.ended()
-                    .latest(service.map(clues::service).orElse(clues), matches.and(job -> !listed.contains(job.id())), left, left)
+                    .latest(
+                            service.map(clues::service).orElse(clues),
+                            matches.and(job -> !listed.contains(job.id())),
+                            left,
+                            left)
                     .forEach(job -> found.add(views.detailsOf(job)));
         }
         return found;

@@ -81,7 +81,8 @@ final class QueueSubmitter {
         JobRequests.requireSupported(log.host(), request);
         requireTime();
         QueueContent content = log.files().store(request, BoundedWaits.TIMEOUT);
-        return JobRequests.toRecord(log.host(), request, content, log.host().runtime().instant());
+        return JobRequests.toRecord(
+                log.host(), request, content, log.host().runtime().instant());
     }
 
     /** Refuses to go on while the clocks of this host and of the node disagree. */

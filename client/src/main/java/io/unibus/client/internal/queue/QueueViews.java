@@ -78,7 +78,12 @@ final class QueueViews {
             Optional<MemberName> submitterName)
             implements JobSchedule {}
 
-    private record Stats(List<QueueStats.ServiceStats> services, double fullness, QueueStats.Retention retention, Optional<String> upgradeAdvice) implements QueueStats {}
+    private record Stats(
+            List<QueueStats.ServiceStats> services,
+            double fullness,
+            QueueStats.Retention retention,
+            Optional<String> upgradeAdvice)
+            implements QueueStats {}
 
     private record Counts(
             String service,
@@ -242,7 +247,9 @@ final class QueueViews {
                 .orElse("job " + job.id() + " has failed, and the queue was too full to keep the text");
         return new CallException(
                 job.code(),
-                job.isUndoing() ? "job " + job.id() + " has not undone all its steps, and a retry goes on with that: " + text : text);
+                job.isUndoing()
+                        ? "job " + job.id() + " has not undone all its steps, and a retry goes on with that: " + text
+                        : text);
     }
 
     private static String textOf(LedgerJob job, LedgerJob.Failure failure) {
@@ -289,12 +296,19 @@ final class QueueViews {
                     Optional.ofNullable(oldest.get(name)).map(job -> Instant.ofEpochMilli(dueSince(job))),
                     service.pause().map(this::pauseOf)));
         });
-        return new Stats(List.copyOf(services), state.space().fullness(), QueueRetention.of(host, state),
-                host.hasSecondRules() ? Optional.empty() : Optional.of(QueueLimits.upgradeAdvice(host.epochs().sealingState().subject())));
+        return new Stats(
+                List.copyOf(services),
+                state.space().fullness(),
+                QueueRetention.of(host, state),
+                host.hasSecondRules()
+                        ? Optional.empty()
+                        : Optional.of(QueueLimits.upgradeAdvice(
+                                host.epochs().sealingState().subject())));
     }
 
     private QueueStats.PauseInfo pauseOf(ServicePause pause) {
-        return new QueueStats.PauseInfo(pause.member(), members.nameOf(pause.member()), Instant.ofEpochMilli(pause.since()));
+        return new QueueStats.PauseInfo(
+                pause.member(), members.nameOf(pause.member()), Instant.ofEpochMilli(pause.since()));
     }
 
     /** Returns for each service the job that has been due for longest, among those that only lack a worker. */

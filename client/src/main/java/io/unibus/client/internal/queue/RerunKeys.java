@@ -80,7 +80,10 @@ final class RerunKeys {
                 .findWhole(job.id())
                 .flatMap(done -> done.result()
                         .flatMap(result -> BoundedWaits.awaitRead(
-                                        log.host().runtime(), log.records().read(result), "job " + job.id(), log.records()::isReading)
+                                        log.host().runtime(),
+                                        log.records().read(result),
+                                        "job " + job.id(),
+                                        log.records()::isReading)
                                 .or(() -> log.archive().recordOf(done, result))))
                 .isPresent();
     }

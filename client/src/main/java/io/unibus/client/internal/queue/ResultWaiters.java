@@ -88,7 +88,13 @@ final class ResultWaiters {
     }
 
     /** Implements {@link JobHandle#await}. The limit is for the job's end, and not for the download of its result. */
-    static JobResult awaitResult(ClientRuntime runtime, CompletableFuture<JobResult> result, String id, Supplier<JobInfo> job, Duration limit, BooleanSupplier isReading) {
+    static JobResult awaitResult(
+            ClientRuntime runtime,
+            CompletableFuture<JobResult> result,
+            String id,
+            Supplier<JobInfo> job,
+            Duration limit,
+            BooleanSupplier isReading) {
         try {
             if (!runtime.await(result, limit.compareTo(BoundedWaits.FOR_EVER) < 0 ? limit : BoundedWaits.FOR_EVER)) {
                 requireOver(job.get());

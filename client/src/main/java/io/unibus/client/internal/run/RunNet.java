@@ -31,6 +31,7 @@ final class RunNet {
 
     /** True if a manager has accepted a new path. */
     private final boolean mayDiverge;
+
     private Optional<RunDivergence> divergence = Optional.empty();
 
     /** True if a hold has ended although a timer might still have brought its event. */

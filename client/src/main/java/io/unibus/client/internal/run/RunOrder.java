@@ -365,10 +365,7 @@ final class RunOrder {
             ending.endHandler();
             advance();
         }
-        if (!hasParked
-                && !job.isCancelled()
-                && !awaitSteps()
-                && finished.complete(false)) {
+        if (!hasParked && !job.isCancelled() && !awaitSteps() && finished.complete(false)) {
             StepLog.unfinished(job, RunTurns.FINISH_TIME.toSeconds());
         }
         if (parksAtEnd()) {

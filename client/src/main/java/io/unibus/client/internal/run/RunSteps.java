@@ -53,7 +53,12 @@ public final class RunSteps implements UndoRun.StepRunner {
 
     /** Creates a run on the handler's thread. */
     public RunSteps(IncomingJob job, RunHost host) {
-        this(job, host, host.isUndoing() ? Optional.of(new UndoRun(job, host, past -> new RunSteps(job, host, past, Optional.empty()))) : Optional.empty());
+        this(
+                job,
+                host,
+                host.isUndoing()
+                        ? Optional.of(new UndoRun(job, host, past -> new RunSteps(job, host, past, Optional.empty())))
+                        : Optional.empty());
     }
 
     private RunSteps(IncomingJob job, RunHost host, Optional<UndoRun> undoing) {

@@ -70,7 +70,8 @@ final class UndoReplayHost implements RunHost {
         hasOperations = true;
         if (undoer.filter(Thread.currentThread()::equals).isPresent()) {
             throw JobFailureException.permanent(
-                    RunUndos.INVALID, "'" + name + "' begins inside an undo, which can use no steps, children or waits");
+                    RunUndos.INVALID,
+                    "'" + name + "' begins inside an undo, which can use no steps, children or waits");
         }
     }
 

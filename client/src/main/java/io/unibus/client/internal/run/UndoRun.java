@@ -27,7 +27,13 @@ final class UndoRun {
     interface StepRunner {
         void run(JobHandler handler) throws Exception;
 
-        <T> T step(String name, StepValue<T> form, Optional<StepOption> option, Optional<Duration> timeout, Callable<T> work) throws Exception;
+        <T> T step(
+                String name,
+                StepValue<T> form,
+                Optional<StepOption> option,
+                Optional<Duration> timeout,
+                Callable<T> work)
+                throws Exception;
 
         Optional<String> stepOf(Throwable thrown);
     }
@@ -75,7 +81,8 @@ final class UndoRun {
             thrown = Optional.of(e).filter(error -> !(error instanceof JobSleepException));
         }
         if (!job.isCancelled()) {
-            undoOnce(thrown.map(e -> "a replay has ended before it with " + e.getClass().getName())
+            undoOnce(thrown.map(e ->
+                            "a replay has ended before it with " + e.getClass().getName())
                     .orElse("a replay does not reach it"));
         }
         if (replay.isSearching()) {
@@ -142,8 +149,8 @@ final class UndoRun {
             Optional<StepOption> option = Optional.ofNullable(met.get(step));
             Optional<StepUndo<CallPart>> undo = option.flatMap(StepOption::undoOfStored);
             if (undo.isPresent()) {
-                StepOption tries =
-                        StepOption.attempts(option.get().maxAttempts(), option.get().firstPause());
+                StepOption tries = StepOption.attempts(
+                        option.get().maxAttempts(), option.get().firstPause());
                 var unused = steps.step(
                         StepNames.ofUndo(step),
                         StepValue.TEXT,

@@ -71,8 +71,7 @@ public final class FilePins implements ChainPins {
     public List<RoomId> rooms() {
         return chainFiles().stream()
                 .map(file -> file.getFileName().toString().replace(SUFFIX, ""))
-                .filter(name ->
-                        name.matches("[\\w-]{1,64}")) // no copy that a file manager has named
+                .filter(name -> name.matches("[\\w-]{1,64}")) // no copy that a file manager has named
                 .map(RoomId::new)
                 .toList();
     }

@@ -189,8 +189,9 @@ public final class UserCommand extends BaseCommand {
 
     @Command(
             name = "revoke",
-            description = "Revoke a user permanently, and list its rooms with the owners that each has"
-                    + " left. Run it again to see the current list. The last owner of a queue is revoked only with --force.",
+            description =
+                    "Revoke a user permanently, and list its rooms with the owners that each has"
+                            + " left. Run it again to see the current list. The last owner of a queue is revoked only with --force.",
             footer = {"", "Examples:", "  unibus user revoke alice", "  unibus user revoke U..."})
     static final class Revoke extends OnUser {
         @Option(

@@ -33,7 +33,11 @@ record BlockHead(long firstEnd, long lastEnd, int rawBytes, int packedBytes, int
         for (int clue : clues) {
             bytes.put((byte) (clue >>> Short.SIZE)).putShort((short) clue);
         }
-        out.number(firstEnd).number(lastEnd).number(rawBytes).number(packedBytes).bytes(bytes.array());
+        out.number(firstEnd)
+                .number(lastEnd)
+                .number(rawBytes)
+                .number(packedBytes)
+                .bytes(bytes.array());
     }
 
     /** Returns about the memory that it takes. */

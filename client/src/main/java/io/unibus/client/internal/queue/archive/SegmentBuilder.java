@@ -14,7 +14,8 @@ public final class SegmentBuilder {
     private static final int SMALL_WEIGHT_OF_JOB = 1 << 20;
 
     private static final int FULL_JOBS_BYTES = 4 << 20;
-    private static final long FULL_VALUES_BYTES = Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32);
+    private static final long FULL_VALUES_BYTES =
+            Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 32);
 
     private final BlockPacker jobs = new BlockPacker();
     private final BlockPacker values = new BlockPacker();

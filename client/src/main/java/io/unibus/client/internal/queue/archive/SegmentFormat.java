@@ -41,7 +41,10 @@ public final class SegmentFormat {
         return new ArchiveFile(
                 id,
                 size,
-                blocks.stream().mapToLong(block -> block.head().firstEnd()).min().orElseThrow(),
+                blocks.stream()
+                        .mapToLong(block -> block.head().firstEnd())
+                        .min()
+                        .orElseThrow(),
                 blocks.stream().mapToLong(JobBlock::lastEnd).max().orElseThrow());
     }
 
@@ -51,7 +54,9 @@ public final class SegmentFormat {
      * @throws MalformedException when the file is none of an archive
      */
     static List<JobBlock> decode(long size, ByteRanges file) {
-        int headBytes = size < Integer.BYTES ? 0 : ByteBuffer.wrap(file.read(0, Integer.BYTES)).getInt();
+        int headBytes = size < Integer.BYTES
+                ? 0
+                : ByteBuffer.wrap(file.read(0, Integer.BYTES)).getInt();
         long end = (long) Integer.BYTES + headBytes;
         if (headBytes <= 0 || headBytes > MAX_HEAD_BYTES || end > size) {
             throw BinaryInput.malformed("its head has an impossible length");

@@ -27,7 +27,8 @@ public final class SegmentReader {
     private record Chunk(ArchiveFile file, int number) {}
 
     private final ChunkSource source;
-    private final WeightedCache<ArchiveFile, List<JobBlock>> heads = new WeightedCache<>(Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 8));
+    private final WeightedCache<ArchiveFile, List<JobBlock>> heads =
+            new WeightedCache<>(Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 8));
     private final WeightedCache<Chunk, byte[]> chunks = new WeightedCache<>(8 << 20);
     private final WeightedCache<JobBlock, List<BlockEntry>> entries = new WeightedCache<>(4 << 20);
 
@@ -40,7 +41,9 @@ public final class SegmentReader {
         return unlessLost(() -> heads.get(
                 file,
                 () -> SegmentFormat.decode(file.size(), (offset, length) -> read(file, offset, length)),
-                blocks -> blocks.stream().mapToLong(block -> block.head().weight()).sum()));
+                blocks -> blocks.stream()
+                        .mapToLong(block -> block.head().weight())
+                        .sum()));
     }
 
     /** Returns the blocks of a file with their bytes. */

@@ -72,11 +72,11 @@ public final class SignalCheck {
 
     /** Looks before the signal wakes the job, whose next take clears its label. It refuses only by the whole log. */
     private Prospect prospectBefore() {
-        boolean isHeard = live.isListening()
-                && query(this::prospectOf).equals(Optional.of(Prospect.HEARD));
+        boolean isHeard = live.isListening() && query(this::prospectOf).equals(Optional.of(Prospect.HEARD));
         return isHeard
                 ? Prospect.HEARD
-                : log.atEnd(state -> state.job(signal.job()).map(this::prospectOf).orElse(Prospect.HEARD));
+                : log.atEnd(
+                        state -> state.job(signal.job()).map(this::prospectOf).orElse(Prospect.HEARD));
     }
 
     /** Waits until a running job has stored a step or has parked, and judges by that. */
@@ -88,16 +88,20 @@ public final class SignalCheck {
                                 .orElse(true),
                         PARKING_TIME);
         String wait = StepNames.ofSignal(signal.name());
-        return query(job -> job.stepNames(steps).stream().map(StepNames::withoutUse).anyMatch(wait::equals)
-                        ? Prospect.HEARD
-                        : prospectOf(job))
+        return query(job ->
+                        job.stepNames(steps).stream().map(StepNames::withoutUse).anyMatch(wait::equals)
+                                ? Prospect.HEARD
+                                : prospectOf(job))
                 .orElseGet(() -> hasTakenIt(wait) ? Prospect.HEARD : Prospect.DOUBTFUL);
     }
 
     /** Returns whether a job that has left the ledger has ended a wait for the signal. */
     private boolean hasTakenIt(String wait) {
         synchronized (live) {
-            return log.ended().known(signal.job()).flatMap(job -> job.step(wait)).isPresent();
+            return log.ended()
+                    .known(signal.job())
+                    .flatMap(job -> job.step(wait))
+                    .isPresent();
         }
     }
 
@@ -111,7 +115,8 @@ public final class SignalCheck {
         List<LedgerJob> line = live.state().lineOf(job);
         LedgerJob top = line.get(line.size() - 1);
         boolean isDefault = (top.origin().isEmpty() && top.source().submitter().equals(self))
-                || log.members().manages(self, job.terms().service(), live.state().link());
+                || log.members()
+                        .manages(self, job.terms().service(), live.state().link());
         return SignalLabel.parse(job.flow().label())
                 .filter(label -> label.name().equals(signal.name())
                         && job.due() > log.host().runtime().millis())

@@ -21,7 +21,12 @@ public record SignalLabel(String name, String senders) {
     public static SignalLabel of(SignalWait wait) {
         return new SignalLabel(
                 wait.name(),
-                wait.allowed().isEmpty() ? DEFAULT_SENDERS : wait.allowed().stream().map(SignalLabel::markOf).sorted().collect(Collectors.joining(",")));
+                wait.allowed().isEmpty()
+                        ? DEFAULT_SENDERS
+                        : wait.allowed().stream()
+                                .map(SignalLabel::markOf)
+                                .sorted()
+                                .collect(Collectors.joining(",")));
     }
 
     private static String markOf(Endpoint sender) {
@@ -33,7 +38,8 @@ public record SignalLabel(String name, String senders) {
     public static Optional<SignalLabel> parse(String label) {
         int space = label.indexOf(' ');
         if (label.startsWith(WITH_SENDERS) && space > 0) {
-            return Optional.of(new SignalLabel(label.substring(space + 1), label.substring(WITH_SENDERS.length(), space)));
+            return Optional.of(
+                    new SignalLabel(label.substring(space + 1), label.substring(WITH_SENDERS.length(), space)));
         }
         return label.startsWith(QueueRecord.Wait.SIGNAL_PREFIX)
                 ? Optional.of(new SignalLabel(label.substring(space + 1), ""))

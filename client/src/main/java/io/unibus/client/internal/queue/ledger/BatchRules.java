@@ -105,7 +105,8 @@ final class BatchRules {
     }
 
     private boolean controls(JobSource source) {
-        return source.submitter().equals(sender) || members.manages(sender, source.terms().service(), state.link);
+        return source.submitter().equals(sender)
+                || members.manages(sender, source.terms().service(), state.link);
     }
 
     /** Lets any member take over from a former one, as a worker does that stores its predecessor's schedules at its start. */
@@ -138,8 +139,7 @@ final class BatchRules {
 
     private static boolean canTake(LedgerJob job, QueueRecord.Control record) {
         if (record instanceof QueueRecord.Retry) {
-            return !job.isOpen()
-                    && (job.isUndoing() || (job.origin().isEmpty() && !job.undo.hasBegun()));
+            return !job.isOpen() && (job.isUndoing() || (job.origin().isEmpty() && !job.undo.hasBegun()));
         }
         if (record instanceof QueueRecord.RunNow) {
             return job.status == LedgerJob.Status.WAITING;
@@ -179,8 +179,8 @@ final class BatchRules {
                         same -> same.cron().equals(record.cron()) && same.zone().equals(record.zone()))
                 .map(LedgerSchedule::next)
                 .orElse(record.job().due());
-        LedgerSchedule schedule =
-                new LedgerSchedule(record.name(), record.cron(), record.zone(), next, submissions.sourceOf(record.job(), id));
+        LedgerSchedule schedule = new LedgerSchedule(
+                record.name(), record.cron(), record.zone(), next, submissions.sourceOf(record.job(), id));
         // Nor must it fail on a full queue, which it may be about to drain.
         int share = old.isPresent() ? QueueShares.FOR_STEPS : QueueShares.FOR_JOBS;
         if (!state.space.fits(share, schedule.weight(), state.position, charge)) {

@@ -25,7 +25,8 @@ public final class JobFlow {
         children = children.isEmpty() ? new LinkedHashMap<>() : children;
         LedgerChild old = children.put(child.name(), child);
         openChildren += (child.isOpen() ? 1 : 0) - (old != null && old.isOpen() ? 1 : 0);
-        doneChildren += (child.result().isPresent() ? 1 : 0) - (old != null && old.result().isPresent() ? 1 : 0);
+        doneChildren += (child.result().isPresent() ? 1 : 0)
+                - (old != null && old.result().isPresent() ? 1 : 0);
     }
 
     void remove(LedgerChild child) {

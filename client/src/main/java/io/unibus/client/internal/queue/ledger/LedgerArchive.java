@@ -70,7 +70,8 @@ public final class LedgerArchive {
 
     private static void add(List<Segment> segments, Segment added, List<BinaryId> absorbed) {
         Predicate<Segment> isAbsorbed = old -> absorbed.contains(old.file().id());
-        long since = segments.stream().filter(isAbsorbed).mapToLong(Segment::since).reduce(added.since(), Math::min);
+        long since =
+                segments.stream().filter(isAbsorbed).mapToLong(Segment::since).reduce(added.since(), Math::min);
         segments.removeIf(isAbsorbed);
         segments.add(new Segment(added.file(), added.author(), since));
     }
@@ -102,7 +103,11 @@ public final class LedgerArchive {
     }
 
     void write(BinaryOutput out, Consumer<Endpoint> authors) {
-        out.number(through).number(lastLeft).number(jobsLostUntil).number(valuesLostUntil).flag(lacksSpace);
+        out.number(through)
+                .number(lastLeft)
+                .number(jobsLostUntil)
+                .number(valuesLostUntil)
+                .flag(lacksSpace);
         for (List<Segment> segments : List.of(jobs, values)) {
             out.list(segments, segment -> {
                 segment.file().write(out);

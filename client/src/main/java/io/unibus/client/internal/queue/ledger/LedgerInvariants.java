@@ -91,7 +91,9 @@ final class LedgerInvariants {
 
     private void checkSpace() {
         long weight = (long) state.services.size() * LedgerService.WEIGHT
-                + tenants().mapToLong(tenant -> LedgerTenant.weightOf(tenant.name)).sum();
+                + tenants()
+                        .mapToLong(tenant -> LedgerTenant.weightOf(tenant.name))
+                        .sum();
         Map<Long, Integer> users = new HashMap<>();
         for (LedgerJob job : state.jobs.values()) {
             weight += job.wholeWeight();

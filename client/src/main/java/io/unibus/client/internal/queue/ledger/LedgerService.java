@@ -43,7 +43,8 @@ public final class LedgerService {
         String name = job.terms().group();
         boolean isFirst = !groups.containsKey(name);
         if (!name.isEmpty()) {
-            groups.computeIfAbsent(name, first -> new TreeSet<>(SubmitterBacklog.BY_AGE)).add(job);
+            groups.computeIfAbsent(name, first -> new TreeSet<>(SubmitterBacklog.BY_AGE))
+                    .add(job);
         }
         tenants.setBusy(job, job.status == LedgerJob.Status.RUNNING);
         if (isFirst) {
@@ -156,7 +157,9 @@ public final class LedgerService {
         tenants.endRests(take.tenants().rate(), now);
         rate.dropUncounted(take.rate(), now);
         List<BinaryId> taken = new ArrayList<>();
-        for (long left = Math.min(take.slots(), rate.allowance(take.rate())); left > 0 && !writer.isReserved(); left--) {
+        for (long left = Math.min(take.slots(), rate.allowance(take.rate()));
+                left > 0 && !writer.isReserved();
+                left--) {
             LedgerJob job = next(allowed, take, writer).orElse(null);
             if (job == null) {
                 break;

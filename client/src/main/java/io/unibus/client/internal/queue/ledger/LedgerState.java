@@ -247,8 +247,9 @@ public final class LedgerState {
             job.flow.records().forEach(record -> space.unpin(record.position()));
             job.flow
                     .children()
-                    .forEach(
-                            child -> jobOf(child).filter(kept -> !kept.isOpen() && !kept.isUndoing()).ifPresent(failed -> drop(failed, isArchived)));
+                    .forEach(child -> jobOf(child)
+                            .filter(kept -> !kept.isOpen() && !kept.isUndoing())
+                            .ifPresent(failed -> drop(failed, isArchived)));
         }
     }
 

@@ -20,11 +20,14 @@ public final class LeftJobCodec {
 
     public static byte[] encode(LedgerJob job) {
         BinaryOutput out = new BinaryOutput();
-        job.terms().write(out.endpoint(job.source().submitter()).text(job.terms().service()));
+        job.terms()
+                .write(out.endpoint(job.source().submitter()).text(job.terms().service()));
         write(out, job.source().record());
         out.text(job.schedule())
                 .number(job.submitted())
-                .optional(job.origin(), origin -> out.id(origin.parent()).text(origin.name()).number(origin.token()))
+                .optional(
+                        job.origin(),
+                        origin -> out.id(origin.parent()).text(origin.name()).number(origin.token()))
                 .number(STATUS_CODES.indexOf(job.status))
                 .number(job.ended)
                 .text(job.code)
@@ -53,7 +56,10 @@ public final class LeftJobCodec {
     }
 
     private static void write(BinaryOutput out, LedgerJob.Failure failure) {
-        out.number(failure.attempt()).number(failure.time()).text(failure.code()).text(failure.text());
+        out.number(failure.attempt())
+                .number(failure.time())
+                .text(failure.code())
+                .text(failure.text());
     }
 
     private static void write(BinaryOutput out, LedgerChild child) {
@@ -79,8 +85,9 @@ public final class LeftJobCodec {
         in.repeat(() -> job.add(new LedgerJob.Step(in.text(), reference(in))));
         in.repeat(() -> job.failures.add(
                 new LedgerJob.Failure(in.count(), in.time(), MessageLimits.requireCode(in.text()), in.text())));
-        in.repeat(() -> job.flow.put(LedgerChild.open(new ChildOrigin(id, in.text(), in.number()), in.text(), in.number())
-                .ended(in.count(), code(in), in.optional(() -> reference(in)))));
+        in.repeat(() ->
+                job.flow.put(LedgerChild.open(new ChildOrigin(id, in.text(), in.number()), in.text(), in.number())
+                        .ended(in.count(), code(in), in.optional(() -> reference(in)))));
         in.repeat(() -> job.flow.add(new LedgerSignal(in.text(), in.endpoint(), reference(in))));
         in.requireEnd();
         boolean isDone = job.status == LedgerJob.Status.DONE;

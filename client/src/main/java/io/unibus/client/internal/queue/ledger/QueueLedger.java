@@ -43,7 +43,11 @@ public final class QueueLedger {
      * @param cut the state after it, if a cut follows it
      */
     public record FrameEffect(
-            Admission admission, List<RecordVerdict> verdicts, List<LedgerJob> ended, List<LedgerJob> left, Optional<LedgerSnapshot> cut) {}
+            Admission admission,
+            List<RecordVerdict> verdicts,
+            List<LedgerJob> ended,
+            List<LedgerJob> left,
+            Optional<LedgerSnapshot> cut) {}
 
     private final LedgerState state;
     private final MemberRoles members;

@@ -226,7 +226,10 @@ final class StateDecoder {
         if (job.undo.hasBegun()) {
             String cause = in.text();
             job.undo = new JobUndo(
-                    job.undo.stage(), cause.isEmpty() ? cause : MessageLimits.requireCode(cause), in.count(), in.count());
+                    job.undo.stage(),
+                    cause.isEmpty() ? cause : MessageLimits.requireCode(cause),
+                    in.count(),
+                    in.count());
         }
     }
 

@@ -42,7 +42,10 @@ final class StateEncoder {
                 .list(state.space.positions(), position -> out.number(position).number(state.space.chargeOf(position)))
                 .list(state.schedules.values(), this::schedule)
                 .list(
- state.jobs.values().stream().sorted(SubmitterBacklog.BY_AGE).toList(), this::job)
+                        state.jobs.values().stream()
+                                .sorted(SubmitterBacklog.BY_AGE)
+                                .toList(),
+                        this::job)
                 .list(state.done.values(), this::doneJob);
         if (state.lastVersion > 0 || hasSecondRules) {
             out.number(state.lastVersion).list(state.values.values(), this::value);

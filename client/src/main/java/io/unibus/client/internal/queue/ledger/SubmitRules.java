@@ -49,14 +49,17 @@ final class SubmitRules {
         LedgerJob job =
                 new LedgerJob(id, source, "", replaced.map(LedgerJob::submitted).orElse(now));
         boolean hasKey = !record.terms().key().isEmpty();
-        job.isKeyShared = hasKey && state.hasSecondRules && members.manages(sender, record.terms().service(), state.link);
+        job.isKeyShared = hasKey
+                && state.hasSecondRules
+                && members.manages(sender, record.terms().service(), state.link);
         isFull = isFull || !fits(job) || (hasKey && !state.makeSpaceForKey(now));
         if (isFull) {
             return RecordVerdict.FULL;
         }
         long maxDelay = record.terms().team().maxDelay();
         job.waitFor(maxDelay == 0 ? record.due() : Math.min(record.due(), job.submitted() + maxDelay));
-        // The successor keeps the place of the job and the turn of its tenant, or steady replacements would starve it in a backlog.
+        // The successor keeps the place of the job and the turn of its tenant, or steady replacements would starve it
+        // in a backlog.
         replaced.ifPresent(old -> {
             attempts.endAsReplaced(old, id);
             job.order = old.order;
@@ -80,7 +83,11 @@ final class SubmitRules {
         return Optional.ofNullable(state.services.get(next.terms().service()))
                 .flatMap(service -> service.lastOf(next.terms().group()))
                 .filter(last -> !last.isStopping())
-                .filter(last -> members.areOneTeam(last.source().submitter(), next.submitter(), next.terms().service(), state.link));
+                .filter(last -> members.areOneTeam(
+                        last.source().submitter(),
+                        next.submitter(),
+                        next.terms().service(),
+                        state.link));
     }
 
     /** Returns false also for a job with a signal, which its successor would lack. */

@@ -32,7 +32,12 @@ final class SubmitterBacklog {
 
     void add(LedgerJob job, LedgerTenant tenant) {
         if (isInLane(job)) {
-            ready += laneOf(job, tenant).orElseGet(() -> addLane(job, tenant)).jobs.add(job) ? 1 : 0;
+            ready += laneOf(job, tenant)
+                            .orElseGet(() -> addLane(job, tenant))
+                            .jobs
+                            .add(job)
+                    ? 1
+                    : 0;
         } else {
             setOf(job).add(job);
         }

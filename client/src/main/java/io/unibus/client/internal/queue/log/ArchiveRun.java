@@ -102,7 +102,9 @@ final class ArchiveRun {
                     save(one.job().position() - 1);
                 }
                 List<ArchivedRecord> records = new ArrayList<>(one.job().records());
-                one.records().stream().flatMap(wanted -> Stream.ofNullable(fetched.get(wanted))).forEach(records::add);
+                one.records().stream()
+                        .flatMap(wanted -> Stream.ofNullable(fetched.get(wanted)))
+                        .forEach(records::add);
                 segment.add(one.job().job(), records);
             }
         }

@@ -61,7 +61,9 @@ final class ArchiveTurns {
         }
         counted.ifPresent(batch -> note(batch, effect.verdicts()));
         long through = state.archive().through();
-        bytesAtCuts.headMap(Objects.requireNonNullElse(bytesAtCuts.floorKey(through), 0L)).clear();
+        bytesAtCuts
+                .headMap(Objects.requireNonNullElse(bytesAtCuts.floorKey(through), 0L))
+                .clear();
         if (through >= state.lastCut().position()) {
             dueSince = LeaseClock.NEVER;
         } else if (dueSince == LeaseClock.NEVER) {
@@ -77,8 +79,7 @@ final class ArchiveTurns {
             if (record instanceof QueueRecord.Take || record instanceof QueueRecord.Done) {
                 isWorker |= isOwn;
                 otherWorkerSeen = isOwn ? otherWorkerSeen : batch.time();
-            } else if (record instanceof QueueRecord.Archive
-                    && verdicts.get(i).kind() == RecordVerdict.Kind.APPLIED) {
+            } else if (record instanceof QueueRecord.Archive && verdicts.get(i).kind() == RecordVerdict.Kind.APPLIED) {
                 otherAuthorSeen = isOwn ? 0 : batch.time();
                 savedAt = clock.now();
                 dueSince = LeaseClock.NEVER;
@@ -100,8 +101,8 @@ final class ArchiveTurns {
             return 0;
         }
         Map.Entry<Long, Long> saved = bytesAtCuts.floorEntry(state.archive().through());
-        double shareOfLog =
-                (double) (bytes - (saved == null ? 0 : saved.getValue())) / state.sizes().logBytes();
+        double shareOfLog = (double) (bytes - (saved == null ? 0 : saved.getValue()))
+                / state.sizes().logBytes();
         boolean yieldsToWorker = !isWorker && isPresent(otherWorkerSeen);
         if (isLeaving) {
             return yieldsToWorker && shareOfLog < 0.5 ? LeaseClock.NEVER : 0;

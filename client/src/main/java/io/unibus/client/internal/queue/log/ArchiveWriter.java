@@ -62,7 +62,8 @@ public final class ArchiveWriter implements LedgerObserver {
             }
             turns.applied(frame, counted, effect, state);
             unsaved.dropThrough(state.archive().through());
-            unsaved.add(frame.position(), effect.left(), turns.isWorker() ? records::inMemory : any -> Optional.empty());
+            unsaved.add(
+                    frame.position(), effect.left(), turns.isWorker() ? records::inMemory : any -> Optional.empty());
         }
     }
 
@@ -99,7 +100,8 @@ public final class ArchiveWriter implements LedgerObserver {
         run.finish(cut);
         synchronized (live) {
             SegmentUploads.Progress progress = uploads.progress();
-            restsUntil = progress == SegmentUploads.Progress.NO_SPACE ? live.clock().now() + REST : 0;
+            restsUntil =
+                    progress == SegmentUploads.Progress.NO_SPACE ? live.clock().now() + REST : 0;
             return progress != SegmentUploads.Progress.OVERTAKEN
                     || live.state().archive().through() >= cut;
         }

@@ -35,7 +35,8 @@ public final class EndedJobs implements LedgerObserver {
      * @param logAfter the position up to which the files have them
      * @param files oldest first
      */
-    public record Places(List<LedgerJob> recent, LogParts log, long logAfter, long logThrough, List<ArchiveFile> files) {}
+    public record Places(
+            List<LedgerJob> recent, LogParts log, long logAfter, long logThrough, List<ArchiveFile> files) {}
 
     private final QueueHost host;
     private final LiveLedger live;
@@ -161,8 +162,8 @@ public final class EndedJobs implements LedgerObserver {
                 places = new Places(List.of(), parts, after, done.position(), places.files());
             }
         }
-        Optional<LedgerJob> job =
-                new Lookup(clues, one -> one.id().equals(id), 1, 1).in(places).stream().findFirst();
+        Optional<LedgerJob> job = new Lookup(clues, one -> one.id().equals(id), 1, 1)
+                .in(places).stream().findFirst();
         synchronized (live) {
             if (places.log().equals(parts)) { // a restore may have undone its end
                 job.ifPresent(found::add);

@@ -15,7 +15,8 @@ import java.util.function.Predicate;
  * It is replayed once, and then stays in memory in the archive's form. It serves one past of the log. Thread-safe.
  */
 public final class LogParts {
-    private static final long KEPT_BYTES = Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8);
+    private static final long KEPT_BYTES =
+            Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 8);
 
     /**
      * The jobs that have left after a position.
@@ -71,7 +72,11 @@ public final class LogParts {
                 .filter(next -> next >= position)
                 .reduce(live.position(), Math::min);
         SegmentBuilder jobs = new SegmentBuilder();
-        replay.read(start.get(), through, () -> true, (frame, batch, effect) -> effect.left().forEach(job -> jobs.add(job, List.of())));
+        replay.read(
+                start.get(),
+                through,
+                () -> true,
+                (frame, batch, effect) -> effect.left().forEach(job -> jobs.add(job, List.of())));
         Part part = new Part(after, jobs.jobs(), state.position() == through);
         parts.put(
                 new Span(after, through),

@@ -41,8 +41,7 @@ public final class QueueArchive {
     @GuardedBy("live")
     private long shrunkAt = -SHRINK_INTERVAL;
 
-    public QueueArchive(
-            QueueHost host, LiveLedger live, QueueReader reader, QueueWriter writer, QueueMembers members) {
+    public QueueArchive(QueueHost host, LiveLedger live, QueueReader reader, QueueWriter writer, QueueMembers members) {
         this.host = host;
         this.live = live;
         this.reader = reader;
@@ -58,7 +57,8 @@ public final class QueueArchive {
 
     /** Returns a record of a job that has left the ledger, if the archive has it. It may wait for a node. */
     public Optional<FrameCache.SignedRecord> recordOf(LedgerJob job, RecordRef wanted) {
-        return copiesOf(job, List.of(wanted)).flatMap(copies -> Optional.ofNullable(copies.records().get(wanted.id())));
+        return copiesOf(job, List.of(wanted))
+                .flatMap(copies -> Optional.ofNullable(copies.records().get(wanted.id())));
     }
 
     /** Returns those of some records that the archive has; empty if it lacks the job. It may wait for a node. */
@@ -118,7 +118,11 @@ public final class QueueArchive {
 
     private FrameCache.SignedRecord signed(ArchivedRecord copy) {
         return new FrameCache.SignedRecord(
-                copy.record(), copy.sender(), members.rightsOf(copy.sender(), copy.link()), copy.time(), Optional.empty());
+                copy.record(),
+                copy.sender(),
+                members.rightsOf(copy.sender(), copy.link()),
+                copy.time(),
+                Optional.empty());
     }
 
     /**

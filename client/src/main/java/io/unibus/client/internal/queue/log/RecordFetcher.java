@@ -49,8 +49,7 @@ public final class RecordFetcher {
             BiConsumer<RecordRef, T> visitor) {
         Map<Long, List<RecordRef>> lacking = new TreeMap<>();
         for (RecordRef record : records) {
-            Optional<T> found =
-                    cache.apply(record.position()).flatMap(batch -> finder.apply(batch, record));
+            Optional<T> found = cache.apply(record.position()).flatMap(batch -> finder.apply(batch, record));
             if (found.isPresent()) {
                 visitor.accept(record, found.get());
             } else if (!gone.contains(record.position())) {

@@ -94,7 +94,9 @@ final class SegmentUploads {
     /** Returns whether the run can go on, which it cannot once the ledger has ignored one of its records. */
     Progress progress() {
         synchronized (live) {
-            if (!isSamePast() || writes.stream().anyMatch(SegmentUploads::hasNoEffect) || (!isPending() && live.state().archive().through() != through)) {
+            if (!isSamePast()
+                    || writes.stream().anyMatch(SegmentUploads::hasNoEffect)
+                    || (!isPending() && live.state().archive().through() != through)) {
                 progress = Progress.OVERTAKEN;
             }
             return progress;
@@ -164,7 +166,9 @@ final class SegmentUploads {
                 throw e;
             }
             if (!lacksSpace()) {
-                ClientLog.warn("queue {0} cannot archive its ended jobs. {1}", host.epochs().room(), e.detail());
+                ClientLog.warn(
+                        "queue {0} cannot archive its ended jobs. {1}",
+                        host.epochs().room(), e.detail());
             }
             return Optional.empty();
         }

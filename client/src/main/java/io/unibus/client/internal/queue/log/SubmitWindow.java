@@ -49,10 +49,9 @@ public final class SubmitWindow {
             mayMix = Optional.empty();
         }
         boolean mixes = !(stays ? passing : staying).places.isEmpty();
-        boolean isTooLarge = mixes && own.places.isEmpty() && PendingWrite.of(record).size() > frameBytes;
-        if (isTooLarge
-                || (mixes && !mayMix())
-                || !own.write.offerJob(record, frameBytes, stays)) {
+        boolean isTooLarge =
+                mixes && own.places.isEmpty() && PendingWrite.of(record).size() > frameBytes;
+        if (isTooLarge || (mixes && !mayMix()) || !own.write.offerJob(record, frameBytes, stays)) {
             return false;
         }
         own.places.add(size++);
@@ -93,6 +92,8 @@ public final class SubmitWindow {
 
     /** Returns its frames, in the order in which they must be written. */
     public List<Part> parts() {
-        return Stream.of(passing, staying).filter(part -> !part.places.isEmpty()).toList();
+        return Stream.of(passing, staying)
+                .filter(part -> !part.places.isEmpty())
+                .toList();
     }
 }

@@ -13,9 +13,11 @@ import java.util.function.LongFunction;
  */
 final class UnsavedJobs {
     /** Up to 60,000 jobs without steps and errors. */
-    private static final long MAX_JOB_WEIGHT = Math.min(6 << 20, Runtime.getRuntime().maxMemory() / 128);
+    private static final long MAX_JOB_WEIGHT =
+            Math.min(6 << 20, Runtime.getRuntime().maxMemory() / 128);
 
-    private static final long MAX_RECORD_WEIGHT = Math.min(24 << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final long MAX_RECORD_WEIGHT =
+            Math.min(24 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private final ArrayDeque<LeftJob> jobs = new ArrayDeque<>();
     private long completeAfter;

@@ -178,7 +178,9 @@ public final class QueueRecordCodec {
 
     private static TenantLimits readTenantLimits(BinaryInput in) {
         TenantLimits limits = new TenantLimits(in.count(), new StartLimit(in.count(QueueLimits.MAX_RATE), in.number()));
-        if (limits.equals(TenantLimits.NONE)) { // it would count under the first rules, whose readers have always skipped this form
+        if (limits.equals(
+                TenantLimits
+                        .NONE)) { // it would count under the first rules, whose readers have always skipped this form
             throw BinaryInput.malformed("its limits of tenants are empty");
         }
         return limits;

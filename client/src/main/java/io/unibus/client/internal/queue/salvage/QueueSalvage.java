@@ -246,7 +246,9 @@ public final class QueueSalvage implements JobSalvage {
                 var records = reader.readSubmissions(
                         part.stream().map(job -> job.source).toList());
                 List<JobHandle> handles = target.submitAll(part.stream()
-                        .map(job -> requestOf(job.source, records, job.due).ifBusy(IfBusy.WAIT).key(keyOf(job)))
+                        .map(job -> requestOf(job.source, records, job.due)
+                                .ifBusy(IfBusy.WAIT)
+                                .key(keyOf(job)))
                         .toList());
                 for (int i = 0; i < part.size(); i++) {
                     copies.put(part.get(i).id.toString(), handles.get(i));
@@ -281,7 +283,11 @@ public final class QueueSalvage implements JobSalvage {
     /** Returns the key of a copy. A key that binds only another submitter could collide. */
     private String keyOf(SalvageLedger.Job job) {
         String key = job.source.terms().key();
-        return !key.isEmpty() && (job.isKeyShared || job.source.submitter().equals(host.signer().endpoint())) ? key : KEY_PREFIX + job.id;
+        return !key.isEmpty()
+                        && (job.isKeyShared
+                                || job.source.submitter().equals(host.signer().endpoint()))
+                ? key
+                : KEY_PREFIX + job.id;
     }
 
     private JobRequest requestOf(JobSource source, Map<JobSource, QueueRecord.Submit> records, long due) {

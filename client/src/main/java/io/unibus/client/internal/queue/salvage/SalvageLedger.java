@@ -243,7 +243,8 @@ final class SalvageLedger {
 
     private void submit(Job job, long due) {
         JobTerms terms = job.source.terms();
-        job.isKeyShared = members.hasSecondRules(link) && members.manages(job.source.submitter(), terms.service(), link);
+        job.isKeyShared =
+                members.hasSecondRules(link) && members.manages(job.source.submitter(), terms.service(), link);
         List<BinaryId> taken = Stream.of(terms.keyOf(job.source.submitter()), terms.sharedKey())
                 .flatMap(Optional::stream)
                 .filter(key -> keys.getOrDefault(key, 0L) > job.submitted)
@@ -276,7 +277,9 @@ final class SalvageLedger {
             return Optional.empty();
         }
         Deque<Job> group = groupOf(next);
-        while (!group.isEmpty() && !(jobs.containsKey(group.getLast().id) && group.getLast().error.isEmpty())) {
+        while (!group.isEmpty()
+                && !(jobs.containsKey(group.getLast().id)
+                        && group.getLast().error.isEmpty())) {
             group.removeLast();
         }
         return Optional.ofNullable(group.peekLast())
@@ -338,7 +341,8 @@ final class SalvageLedger {
         } else if (record instanceof QueueRecord.Fail fail && fail.token() != job.evictedToken) {
             reopen(job);
             job.due = fail.due();
-            boolean hasAnother = fail.addsAttempt() && !job.source.terms().team().hasChosenAttempts();
+            boolean hasAnother =
+                    fail.addsAttempt() && !job.source.terms().team().hasChosenAttempts();
             if ((++job.attempts >= job.maxAttempts && !hasAnother) || fail.isFinal()) {
                 fail(job, fail.code(), time);
                 if (job.owesUndo) {
@@ -401,7 +405,8 @@ final class SalvageLedger {
     }
 
     private boolean controls(Endpoint sender, JobSource source) {
-        return source.submitter().equals(sender) || members.manages(sender, source.terms().service(), link);
+        return source.submitter().equals(sender)
+                || members.manages(sender, source.terms().service(), link);
     }
 
     private boolean mayReplace(Endpoint sender, String schedule) {

@@ -49,7 +49,9 @@ public final class JobFilter {
     }
 
     private static List<LedgerJob.Status> endsOf(JobQuery query) {
-        return query.phases().stream().flatMap(phase -> Stream.ofNullable(ENDS.get(phase))).toList();
+        return query.phases().stream()
+                .flatMap(phase -> Stream.ofNullable(ENDS.get(phase)))
+                .toList();
     }
 
     boolean wantsEnded() {

@@ -60,9 +60,10 @@ public record QueueRetention(
 
     private static Optional<String> warningOfArchive(QueueHost host, LedgerArchive archive) {
         if (archive.lacksSpace()) {
-            return Optional.of("The nodes have no space for the archive of ended jobs. Delete files that `unibus file list "
-                    + host.epochs().sealingState().subject()
-                    + " --all` shows, or let the operator raise --file-max-bytes or --user-max-file-bytes of `unibus node`.");
+            return Optional.of(
+                    "The nodes have no space for the archive of ended jobs. Delete files that `unibus file list "
+                            + host.epochs().sealingState().subject()
+                            + " --all` shows, or let the operator raise --file-max-bytes or --user-max-file-bytes of `unibus node`.");
         }
         return archive.fullness() < NEARLY_FULL
                 ? Optional.empty()
@@ -72,8 +73,11 @@ public record QueueRetention(
     }
 
     private static Optional<String> warningOfKeys(QueueHost host, LedgerState state, double fullness) {
-        boolean canGrow = new QueueSizes(2 * state.sizes().logBytes()).doneJobs() > state.sizes().doneJobs();
-        String advice = canGrow ? host.growthAdvice() : "move a service to another queue, which " + QueueLimits.CREATE_QUEUE + " makes";
+        boolean canGrow = new QueueSizes(2 * state.sizes().logBytes()).doneJobs()
+                > state.sizes().doneJobs();
+        String advice = canGrow
+                ? host.growthAdvice()
+                : "move a service to another queue, which " + QueueLimits.CREATE_QUEUE + " makes";
         if (fullness >= NEARLY_FULL) {
             return Optional.of("The memory for keys is " + percentOf(fullness) + " full, and at its limit "
                     + (state.hasSecondRules() ? "new jobs with keys are refused: " : "the oldest keys are forgotten: ")

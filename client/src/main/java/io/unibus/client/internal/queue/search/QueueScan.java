@@ -75,7 +75,8 @@ public final class QueueScan implements JobSearch {
             if (!hasBegun) {
                 begin();
             } else if (!unread.isEmpty()
-                    && (found.isEmpty() || unread.element().lastEnd() >= found.firstKey().time())) {
+                    && (found.isEmpty()
+                            || unread.element().lastEnd() >= found.firstKey().time())) {
                 read(unread.element());
             } else if (found.isEmpty()) {
                 isAtEnd = true;

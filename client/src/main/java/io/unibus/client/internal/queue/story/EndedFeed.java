@@ -43,7 +43,6 @@ final class EndedFeed implements StoryFeed {
         /** The jobs of the last frame that the listener has yet to get. */
         final ArrayDeque<LedgerJob> untold = new ArrayDeque<>();
 
-
         /** True if it began at a checkpoint, and no dispute was reported yet. */
         boolean mayBeDisputed;
 

@@ -57,9 +57,10 @@ final class JobRecords {
     static JobRecords fetch(QueueLog log, RecordFetcher fetcher, JobOutline outline, int valueBytes) {
         JobRecords records = new JobRecords(log, valueBytes);
         var checks = checksOf(outline);
-        BiConsumer<RecordRef, FrameCache.SignedRecord> add = (record, signed) -> Objects.requireNonNull(checks.get(record))
-                .apply(signed)
-                .ifPresent(content -> records.add(record, signed, content));
+        BiConsumer<RecordRef, FrameCache.SignedRecord> add =
+                (record, signed) -> Objects.requireNonNull(checks.get(record))
+                        .apply(signed)
+                        .ifPresent(content -> records.add(record, signed, content));
         fetcher.read(checks.keySet(), add);
         List<RecordRef> lacking =
                 checks.keySet().stream().filter(record -> !records.has(record)).toList();
@@ -162,7 +163,8 @@ final class JobRecords {
 
     /** Returns the member that vouches for the records which only the archive has. */
     Optional<JobStory.Archiver> archivedBy() {
-        return archivedBy.map(member -> new JobStory.Archiver(member, log.members().nameOf(member)));
+        return archivedBy.map(
+                member -> new JobStory.Archiver(member, log.members().nameOf(member)));
     }
 
     QueueMembers members() {

@@ -158,7 +158,11 @@ final class StoryBuilder {
 
     private StoryEvent.Source cancellation() {
         return new StoryEvent.Source(
-                details.ended(), details.cancelledBy(), details.cancelledByName(), Optional.empty(), /* isMissing= */ false);
+                details.ended(),
+                details.cancelledBy(),
+                details.cancelledByName(),
+                Optional.empty(),
+                /* isMissing= */ false);
     }
 
     private static StoryEvent.Source fromLedger(Optional<Instant> time) {

@@ -167,11 +167,7 @@ final class AttemptUndos {
             return false;
         }
         PendingWait wait = new PendingWait(
-                "its children",
-                QueueRecord.Wait.ENDLESS,
-                new OpenChildren(open),
-                QueueRecord.Wait.CHILDREN,
-                "");
+                "its children", QueueRecord.Wait.ENDLESS, new OpenChildren(open), QueueRecord.Wait.CHILDREN, "");
         attempt.leave(
                 "the job waits for the undos of its children",
                 waits.query(job -> PendingWait.recordOf(job, List.of(wait), QueueRecord.Wait.ENDLESS)));

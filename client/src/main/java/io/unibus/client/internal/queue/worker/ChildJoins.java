@@ -98,8 +98,7 @@ final class ChildJoins {
                     .filter(JoinedChild::isOpen)
                     .map(JoinedChild::name)
                     .collect(Collectors.toSet());
-            steps.leaveUnlessLate(
-                    step, timeout, "its children", new OpenChildren(awaited), QueueRecord.Wait.CHILDREN);
+            steps.leaveUnlessLate(step, timeout, "its children", new OpenChildren(awaited), QueueRecord.Wait.CHILDREN);
             late = Optional.of(steps.store(step, open.toByteArray()));
         }
         return late.map(BitSet::valueOf).orElse(open);

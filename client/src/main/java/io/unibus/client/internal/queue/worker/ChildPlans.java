@@ -99,8 +99,8 @@ final class ChildPlans {
     private JobRequest checked(String name, JobRequest given, List<JobTerms> line) {
         requireRight(name, given);
         if (line.stream()
-                .anyMatch(terms -> terms.service().equals(given.service())
-                        && given.group().equals(Optional.of(terms.group())))) {
+                .anyMatch(terms ->
+                        terms.service().equals(given.service()) && given.group().equals(Optional.of(terms.group())))) {
             throw invalid(JoinedChild.describe(name)
                     + " has the service and the group of an ancestor, so it could never start: give it another group");
         }
@@ -142,8 +142,8 @@ final class ChildPlans {
         QueueSizes sizes = QueueSizes.of(log.host().policy());
         if (count * ChildSpace.ENTRY_WEIGHT + added.nameBytes() > shareOf(sizes.stateBytes())
                 || count * LEAST_RESULT_CHARGE > shareOf(sizes.budget())) {
-            throw tooMany(count + " children can never fit into this queue: let an owner run `unibus room resize " + queue
-                    + " --history-bytes " + mebibytesFor(count, added.nameBytes()) + "M`, and retry the job");
+            throw tooMany(count + " children can never fit into this queue: let an owner run `unibus room resize "
+                    + queue + " --history-bytes " + mebibytesFor(count, added.nameBytes()) + "M`, and retry the job");
         }
     }
 

@@ -44,7 +44,9 @@ final class ChildSpace {
             int texts = (child.name() + child.name() + child.child().terms().group())
                     .getBytes(StandardCharsets.UTF_8)
                     .length;
-            return new Claim(weight + CHILD_WEIGHT + texts + child.child().terms().team().weight(), charge + QueueRecordCodec.encode(child).length + RESULT_CHARGE);
+            return new Claim(
+                    weight + CHILD_WEIGHT + texts + child.child().terms().team().weight(),
+                    charge + QueueRecordCodec.encode(child).length + RESULT_CHARGE);
         }
     }
 
@@ -164,7 +166,9 @@ final class ChildSpace {
                     .takeWhile(job -> !job.equals(top))
                     .filter(ChildSpace::waitsForJobs)
                     .count();
-            return 1_000 + Math.min(3_000, 50 * parent.token()) + 20 * ahead
+            return 1_000
+                    + Math.min(3_000, 50 * parent.token())
+                    + 20 * ahead
                     + Math.max(0, parent.flow().children().size() - SMALL_FAMILY);
         }
     }

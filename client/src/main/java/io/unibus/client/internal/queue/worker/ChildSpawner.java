@@ -55,7 +55,13 @@ final class ChildSpawner {
     /** Those that become files only for lack of space in the queue, and can wait if the node takes no file. */
     private final Set<String> displaced = new HashSet<>();
 
-    ChildSpawner(QueueLog log, QueueAttempt attempt, AttemptWaits waits, ChildSpace space, JobDecisions decisions, ChildPlans plans) {
+    ChildSpawner(
+            QueueLog log,
+            QueueAttempt attempt,
+            AttemptWaits waits,
+            ChildSpace space,
+            JobDecisions decisions,
+            ChildPlans plans) {
         this.log = log;
         this.attempt = attempt;
         this.waits = waits;
@@ -145,7 +151,8 @@ final class ChildSpawner {
 
     /** Uploads a content, unless the queue has no space even for a record that names it. */
     private boolean upload(String name, JobRequest request) {
-        boolean fits = waits.query(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), true, () -> space.leads(job)));
+        boolean fits =
+                waits.query(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), true, () -> space.leads(job)));
         try {
             if (fits) {
                 files.put(name, log.files().store(request.inlineLimit(0), BoundedWaits.FOR_EVER));

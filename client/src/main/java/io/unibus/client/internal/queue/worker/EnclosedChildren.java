@@ -39,8 +39,8 @@ final class EnclosedChildren {
 
     /** Adds a spawn, or a further part of it. */
     void add(String spawn, Map<String, JobRequest> children) {
-        spawned.computeIfAbsent(spawn, first -> ConcurrentHashMap.newKeySet()).addAll(
-                children.entrySet().stream()
+        spawned.computeIfAbsent(spawn, first -> ConcurrentHashMap.newKeySet())
+                .addAll(children.entrySet().stream()
                         .filter(child -> child.getValue().delay().isEmpty()
                                 && child.getValue().at().isEmpty())
                         .map(Map.Entry::getKey)

@@ -26,7 +26,8 @@ final class OpenChildren implements ToIntFunction<LedgerJob> {
     public int applyAsInt(LedgerJob parent) {
         int arrivals = parent.flow().arrivals();
         if (open.size() <= FEW || arrivals >= threshold) {
-            open.removeIf(name -> parent.flow().child(name).filter(LedgerChild::isOpen).isEmpty());
+            open.removeIf(name ->
+                    parent.flow().child(name).filter(LedgerChild::isOpen).isEmpty());
             threshold = arrivals + open.size();
         }
         return threshold - arrivals;

@@ -132,12 +132,8 @@ final class UnjoinedChildren {
         OpenChildren open = new OpenChildren(awaited);
         if (waits.query(open::applyAsInt) > 0) {
             cancelAllBut(awaited);
-            PendingWait wait = new PendingWait(
-                    "its children",
-                    QueueRecord.Wait.ENDLESS,
-                    open,
-                    QueueRecord.Wait.CHILDREN,
-                    "");
+            PendingWait wait =
+                    new PendingWait("its children", QueueRecord.Wait.ENDLESS, open, QueueRecord.Wait.CHILDREN, "");
             attempt.leave(
                     "the job waits for its children",
                     waits.query(job -> PendingWait.recordOf(job, List.of(wait), QueueRecord.Wait.ENDLESS)));

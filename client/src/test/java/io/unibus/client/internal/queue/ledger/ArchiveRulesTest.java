@@ -43,7 +43,15 @@ final class ArchiveRulesTest {
         log.sweep();
         QueueCut cut = log.state().lastCut();
         return new QueueRecord.Archive(
-                cut, archive().through(), cut.position(), file(jobBytes), file(valueBytes), List.of(absorbed), 0, 0, false);
+                cut,
+                archive().through(),
+                cut.position(),
+                file(jobBytes),
+                file(valueBytes),
+                List.of(absorbed),
+                0,
+                0,
+                false);
     }
 
     @Test
@@ -72,10 +80,19 @@ final class ArchiveRulesTest {
     void onlyTheFirstRecordOfAWorkerWithAKnownCutCounts() {
         QueueRecord.Archive record = segment(1, 1);
         QueueRecord.Archive ofAnotherPast = new QueueRecord.Archive(
-                new QueueCut(record.through(), BinaryId.ZERO), record.from(), record.through(), file(1), file(0), List.of(), 0, 0, false);
+                new QueueCut(record.through(), BinaryId.ZERO),
+                record.from(),
+                record.through(),
+                file(1),
+                file(0),
+                List.of(),
+                0,
+                0,
+                false);
 
         assertThat(log.verdict(TestLog.GUEST, record)).isEqualTo(RecordVerdict.Kind.FORBIDDEN);
-        assertThat(log.verdict(TestLog.GUEST, new QueueRecord.ShrinkArchive(0))).isEqualTo(RecordVerdict.Kind.FORBIDDEN);
+        assertThat(log.verdict(TestLog.GUEST, new QueueRecord.ShrinkArchive(0)))
+                .isEqualTo(RecordVerdict.Kind.FORBIDDEN);
         assertThat(log.verdict(BOB, ofAnotherPast)).isEqualTo(RecordVerdict.Kind.IGNORED);
         assertThat(log.verdict(CAROL, record)).isEqualTo(RecordVerdict.Kind.APPLIED);
         assertThat(log.verdict(BOB, record)).isEqualTo(RecordVerdict.Kind.IGNORED);
@@ -142,7 +159,8 @@ final class ArchiveRulesTest {
     void failedChildLeavesWithADoneParentButNotWithAForgottenOne() {
         BinaryId parent = log.run(job(1));
         BinaryId child = failedChildOf(parent);
-        assertThat(log.write(CAROL, new QueueRecord.Done(parent, 1, TestLog.CONTENT)).left())
+        assertThat(log.write(CAROL, new QueueRecord.Done(parent, 1, TestLog.CONTENT))
+                        .left())
                 .map(LedgerJob::id)
                 .containsExactly(parent, child);
 
@@ -182,9 +200,25 @@ final class ArchiveRulesTest {
 
     private static List<Object> shownOf(LedgerJob job) {
         return List.of(
-                job.source(), job.schedule(), job.submitted(), job.origin(), job.status(), job.ended(), job.code(),
-                job.attempts(), job.maxAttempts(), job.worker(), job.progress(), job.result(), job.cancelledBy(),
-                job.successor(), job.undo().stage(), job.undo().cause(), job.steps(), job.failures(),
-                List.copyOf(job.flow().children()), job.flow().signals());
+                job.source(),
+                job.schedule(),
+                job.submitted(),
+                job.origin(),
+                job.status(),
+                job.ended(),
+                job.code(),
+                job.attempts(),
+                job.maxAttempts(),
+                job.worker(),
+                job.progress(),
+                job.result(),
+                job.cancelledBy(),
+                job.successor(),
+                job.undo().stage(),
+                job.undo().cause(),
+                job.steps(),
+                job.failures(),
+                List.copyOf(job.flow().children()),
+                job.flow().signals());
     }
 }

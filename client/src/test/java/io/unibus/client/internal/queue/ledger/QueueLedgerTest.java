@@ -112,8 +112,8 @@ final class QueueLedgerTest {
             log.link = position < 1_500 ? 1 : 1 + random.nextInt(2);
             log.link = seed > 4 && position > 300 ? TestLog.FLOWS : log.link;
             if (seed > 12 && position > 500) { // some writers have not heard of the upgrade
- log.link = random.nextInt(10) == 0 ? TestLog.FLOWS : TestLog.SECOND_RULES;
- } else if (seed > 8 && position > 600) { // some writers have not heard of the last resize
+                log.link = random.nextInt(10) == 0 ? TestLog.FLOWS : TestLog.SECOND_RULES;
+            } else if (seed > 8 && position > 600) { // some writers have not heard of the last resize
                 log.link = TestLog.RESIZED + position / 100 - 6 - random.nextInt(2);
             }
             QueueBatch batch = batches.next();

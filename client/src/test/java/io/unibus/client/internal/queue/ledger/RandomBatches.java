@@ -63,7 +63,10 @@ final class RandomBatches {
             return ofFlows(oneOf(held.isEmpty() || oneIn(4) ? jobs : held));
         }
         return switch (jobs.isEmpty() ? 0 : random.nextInt(10)) {
-            case 0 -> hasSecondRules() && oneIn(3) ? ifBusy(oneOf(List.of(IfBusy.SKIP, IfBusy.REPLACE))) : submit(oneIn(2) ? "key " + random.nextInt(20) : "");
+            case 0 ->
+                hasSecondRules() && oneIn(3)
+                        ? ifBusy(oneOf(List.of(IfBusy.SKIP, IfBusy.REPLACE)))
+                        : submit(oneIn(2) ? "key " + random.nextInt(20) : "");
             case 1, 2 ->
                 new QueueRecord.Take(
                         oneOf(SERVICES),
@@ -71,7 +74,7 @@ final class RandomBatches {
                         oneIn(4) ? Set.of(oneOf(WRITERS).sender()) : Set.of(),
                         random.nextInt(4),
                         oneOf(List.of(1_000, 5_000, 600_000)),
- hasSecondRules() && oneIn(2) ? tenantLimits() : TenantLimits.NONE);
+                        hasSecondRules() && oneIn(2) ? tenantLimits() : TenantLimits.NONE);
             case 3, 4, 5 -> ofAttempt(oneOf(held.isEmpty() ? jobs : held));
             case 6, 7, 8 -> ofAnybody(oneOf(jobs));
             default -> oneIn(10) ? new QueueRecord.Sweep() : ofSchedule(oneOf(NAMES));
@@ -112,7 +115,11 @@ final class RandomBatches {
                 cut.position(),
                 archiveFile(),
                 archiveFile(),
-                archive.files().map(ArchiveFile::id).filter(any -> oneIn(4)).limit(8).toList(),
+                archive.files()
+                        .map(ArchiveFile::id)
+                        .filter(any -> oneIn(4))
+                        .limit(8)
+                        .toList(),
                 oneIn(10) ? log.now : 0,
                 oneIn(10) ? log.now : 0,
                 oneIn(10));
@@ -180,7 +187,11 @@ final class RandomBatches {
     private QueueRecord ofSchedule(String name) {
         LedgerSchedule old = log.state().schedules().get(name);
         if (old == null || oneIn(3)) {
-            return new QueueRecord.Schedule(name, oneOf(List.of("* * * * *", "0 9 * * *")), "UTC", hasSecondRules() && oneIn(2) ? ifBusy(IfBusy.SKIP) : submit(""));
+            return new QueueRecord.Schedule(
+                    name,
+                    oneOf(List.of("* * * * *", "0 9 * * *")),
+                    "UTC",
+                    hasSecondRules() && oneIn(2) ? ifBusy(IfBusy.SKIP) : submit(""));
         }
         return oneIn(4)
                 ? new QueueRecord.Unschedule(name)
@@ -195,7 +206,10 @@ final class RandomBatches {
                 random.nextInt(3) - 1,
                 key,
                 oneIn(3) ? oneOf(NAMES) : "",
- hasSecondRules() ? new TeamTerms(tenant(), oneIn(3) ? Map.of("order", oneOf(NAMES)) : Map.of(), IfBusy.WAIT, 0, oneIn(3)) : TeamTerms.NONE);
+                hasSecondRules()
+                        ? new TeamTerms(
+                                tenant(), oneIn(3) ? Map.of("order", oneOf(NAMES)) : Map.of(), IfBusy.WAIT, 0, oneIn(3))
+                        : TeamTerms.NONE);
         return new QueueRecord.Submit(terms, due(), 0, 1_000, Map.of(), content());
     }
 

@@ -37,13 +37,14 @@ final class SegmentFormatTest {
      * A file without its padding, of one job with a key, a tenant, a tag, a step and a result. Released readers must read what this code
      * writes, and the reverse.
      */
-    private static final String VECTOR = "00000025010180a0f1c2b13480a0f1c2b1349104a2021217d9c12085ba2b7fb1746dca7e5e5faddac578015b7bebe83afe2a"
-            + "d78f8b5e3bafdb77916de311c6b75e2f6797543c9da2fa4ed250f96a9761f4430541feed37d55ad6db1ee73d199ccb529e5f"
-            + "94cdc092989c9bcac89a5f94925ac462626e68c8c0c0b0e11523d381165b08772d9ac18c0c0c0d0b3e1eda6802a719991819"
-            + "25d747b11ff9bbfecef32fff1e1ed4fb34d7504cf7a1967779f0ec0557b638fefeb79199819139e5c11599697b1c76754ff9"
-            + "edce265ac8c400348a8181912d3923b1283df543cb92b9a7d7b364bdbf29dbd113696bc60492dcc984ae8b90452910c73163"
-            + "389bab24b5a244bf202731338f292393015d9e506841cd652432d418185eb033a05989ee4322bdc28eee54588849241614e4"
-            + "6426279664e6e7e9e72797a496e8169714a526e632333231330000afbce97d";
+    private static final String VECTOR =
+            "00000025010180a0f1c2b13480a0f1c2b1349104a2021217d9c12085ba2b7fb1746dca7e5e5faddac578015b7bebe83afe2a"
+                    + "d78f8b5e3bafdb77916de311c6b75e2f6797543c9da2fa4ed250f96a9761f4430541feed37d55ad6db1ee73d199ccb529e5f"
+                    + "94cdc092989c9bcac89a5f94925ac462626e68c8c0c0b0e11523d381165b08772d9ac18c0c0c0d0b3e1eda6802a719991819"
+                    + "25d747b11ff9bbfecef32fff1e1ed4fb34d7504cf7a1967779f0ec0557b638fefeb79199819139e5c11599697b1c76754ff9"
+                    + "edce265ac8c400348a8181912d3923b1283df543cb92b9a7d7b364bdbf29dbd113696bc60492dcc984ae8b90452910c73163"
+                    + "389bab24b5a244bf202731338f292393015d9e506841cd652432d418185eb033a05989ee4322bdc28eee54588849241614e4"
+                    + "6426279664e6e7e9e72797a496e8169714a526e632333231330000afbce97d";
 
     private final TestLog log = TestLog.withSecondRules();
     private final SegmentBuilder builder = new SegmentBuilder();
@@ -110,7 +111,8 @@ final class SegmentFormatTest {
                 .ended(log.now, log.now);
 
         assertThat(written).hasSize(64 << 10);
-        for (ArchiveFile file : List.of(store(written), store(Arrays.copyOf(HexFormat.of().parseHex(VECTOR), 64 << 10)))) {
+        for (ArchiveFile file :
+                List.of(store(written), store(Arrays.copyOf(HexFormat.of().parseHex(VECTOR), 64 << 10)))) {
             assertThat(find(file, clues)).map(LeftJobCodec::encode).containsExactly(LeftJobCodec.encode(job));
             assertThat(find(file, clues.anyError())).isEmpty();
             assertThat(reader.recordsIn(file, job).orElseThrow())
@@ -135,7 +137,8 @@ final class SegmentFormatTest {
 
         assertThat(find(file, Clues.ANY.key("none"))).isEmpty();
         assertThat(reads).containsExactly(0);
-        assertThat(find(file, Clues.ANY.tag("order", "key 1500"))).anyMatch(job -> job.terms().key().equals("key 1500"));
+        assertThat(find(file, Clues.ANY.tag("order", "key 1500")))
+                .anyMatch(job -> job.terms().key().equals("key 1500"));
         assertThat(reads).hasSizeBetween(2, 3);
     }
 
@@ -143,9 +146,11 @@ final class SegmentFormatTest {
     void largeRecordGoesIntoTheSecondFile() {
         LedgerJob job = add("4711", new byte[1_025]);
 
-        assertThat(reader.recordsIn(store(SegmentFormat.encode(builder.jobs())), job).orElseThrow())
+        assertThat(reader.recordsIn(store(SegmentFormat.encode(builder.jobs())), job)
+                        .orElseThrow())
                 .hasSize(2);
-        assertThat(reader.recordsIn(store(SegmentFormat.encode(builder.values())), job).orElseThrow())
+        assertThat(reader.recordsIn(store(SegmentFormat.encode(builder.values())), job)
+                        .orElseThrow())
                 .map(ArchivedRecord::id)
                 .containsExactly(job.step("charge").orElseThrow().id());
     }

@@ -117,9 +117,15 @@ final class SubmitRulesTest {
     void scheduleSkipsATickWhileItsLastJobIsOpen() {
         long time = log.now;
         log.write(BOB, new QueueRecord.Schedule("sync", "* * * * *", "UTC", unique(time)));
-        BinaryId schedule = Objects.requireNonNull(log.state().schedules().get("sync")).source().record().id();
+        BinaryId schedule = Objects.requireNonNull(log.state().schedules().get("sync"))
+                .source()
+                .record()
+                .id();
         log.now += 10;
-        log.write(CAROL, new QueueRecord.Tick("sync", schedule, time, time + 1), new QueueRecord.Tick("sync", schedule, time + 1, time + 2));
+        log.write(
+                CAROL,
+                new QueueRecord.Tick("sync", schedule, time, time + 1),
+                new QueueRecord.Tick("sync", schedule, time + 1, time + 2));
         assertThat(log.state().jobs()).map(LedgerJob::submitted).containsExactly(time);
 
         log.finish(log.take(1).get(0));
@@ -151,8 +157,16 @@ final class SubmitRulesTest {
     void queueRefusesAKeyRatherThanForgetAYoungOne() {
         long limit = log.state().keyLimit();
         for (int first = 0; first < limit; first += 512) {
-            log.write(BOB, IntStream.range(first, first + 512).mapToObj(key -> keyed("k" + key)).toArray(QueueRecord[]::new));
-            log.write(CAROL, log.take(512).stream().map(id -> new QueueRecord.Done(id, 1, CONTENT)).toArray(QueueRecord[]::new));
+            log.write(
+                    BOB,
+                    IntStream.range(first, first + 512)
+                            .mapToObj(key -> keyed("k" + key))
+                            .toArray(QueueRecord[]::new));
+            log.write(
+                    CAROL,
+                    log.take(512).stream()
+                            .map(id -> new QueueRecord.Done(id, 1, CONTENT))
+                            .toArray(QueueRecord[]::new));
         }
 
         assertThat(log.verdict(BOB, keyed("new"))).isEqualTo(FULL);
@@ -204,20 +218,39 @@ final class SubmitRulesTest {
         BinaryId id = BinaryId.parse("11".repeat(16));
         TeamTerms team = new TeamTerms("t", Map.of("n", "v"), IfBusy.REPLACE, 5, true);
         Map<QueueRecord, String> vectors = Map.of(
-                new QueueRecord.Submit(new JobTerms("s", 1_000, 1, 0, "", "g", team), 0, 0, 1, Map.of(), new QueueContent(new MessageType("a/b"), new byte[] {'x'})),
+                new QueueRecord.Submit(
+                        new JobTerms("s", 1_000, 1, 0, "", "g", team),
+                        0,
+                        0,
+                        1,
+                        Map.of(),
+                        new QueueContent(new MessageType("a/b"), new byte[] {'x'})),
                 "01 0173 00 0174 01 016e 0176 02 05 01 e807 01 c0843d 00 0167 00 00 01 00 03612f62 0178 00",
-                new QueueRecord.Take("s", 1, Set.of(), 0, 0, new TenantLimits(2, new StartLimit(3, 1_000))), "14 02 03 e807 0173 01 00 00 00",
-                new QueueRecord.Fail(id, 1, "c", "", false, 0, true), "15 JOB 01 0163 00 00 00",
-                new QueueRecord.RunNow(id), "16 JOB",
-                new QueueRecord.Pause("s", true), "17 0173 01",
-                new QueueRecord.AcceptPath(id), "18 JOB",
-                new QueueRecord.OweUndo(id, 1), "19 JOB 01",
-                new QueueRecord.Undone(id, 1, true), "1a JOB 01 01",
-                new QueueRecord.ForceCancel(id), "1b JOB");
+                new QueueRecord.Take("s", 1, Set.of(), 0, 0, new TenantLimits(2, new StartLimit(3, 1_000))),
+                "14 02 03 e807 0173 01 00 00 00",
+                new QueueRecord.Fail(id, 1, "c", "", false, 0, true),
+                "15 JOB 01 0163 00 00 00",
+                new QueueRecord.RunNow(id),
+                "16 JOB",
+                new QueueRecord.Pause("s", true),
+                "17 0173 01",
+                new QueueRecord.AcceptPath(id),
+                "18 JOB",
+                new QueueRecord.OweUndo(id, 1),
+                "19 JOB 01",
+                new QueueRecord.Undone(id, 1, true),
+                "1a JOB 01 01",
+                new QueueRecord.ForceCancel(id),
+                "1b JOB");
 
         vectors.forEach((record, bytes) -> {
-            assertThat(HexFormat.of().formatHex(QueueRecordCodec.encode(record))).isEqualTo(bytes.replace("JOB", id.toString()).replace(" ", ""));
-            assertThat(log.batch(BOB, log.state().lastCut(), List.of(record)).records().get(0)).usingRecursiveComparison().isEqualTo(record);
+            assertThat(HexFormat.of().formatHex(QueueRecordCodec.encode(record)))
+                    .isEqualTo(bytes.replace("JOB", id.toString()).replace(" ", ""));
+            assertThat(log.batch(BOB, log.state().lastCut(), List.of(record))
+                            .records()
+                            .get(0))
+                    .usingRecursiveComparison()
+                    .isEqualTo(record);
             log.link = TestLog.SECOND_RULES;
             assertThat(log.write(BOB, record).admission()).isEqualTo(QueueLedger.Admission.COUNTED);
             log.link = TestLog.FLOWS;

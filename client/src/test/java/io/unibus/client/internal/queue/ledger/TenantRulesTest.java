@@ -37,7 +37,8 @@ final class TenantRulesTest {
     }
 
     private static QueueRecord.Take take(int slots, int places, int starts) {
-        return new QueueRecord.Take("work", slots, Set.of(), 0, 0, new TenantLimits(places, new StartLimit(starts, 60_000)));
+        return new QueueRecord.Take(
+                "work", slots, Set.of(), 0, 0, new TenantLimits(places, new StartLimit(starts, 60_000)));
     }
 
     private List<String> tenantsOf(List<BinaryId> jobs) {
@@ -92,7 +93,8 @@ final class TenantRulesTest {
         submit("other");
         assertThat(tenantsOf(log.jobsOf(CAROL, take(8, 0, 2)))).containsExactly("other");
 
-        long opens = Objects.requireNonNull(log.state().services().get("work")).nextStart(take(8, 0, 2), log.state().writer(CAROL), log.now);
+        long opens = Objects.requireNonNull(log.state().services().get("work"))
+                .nextStart(take(8, 0, 2), log.state().writer(CAROL), log.now);
         assertThat(opens - log.now).isBetween(60_000L, 67_501L);
         log.now = opens - 1;
         assertThat(log.jobsOf(CAROL, take(8, 0, 2))).isEmpty();
@@ -120,7 +122,8 @@ final class TenantRulesTest {
         BinaryId id = submit("");
 
         assertThat(log.verdict(ALICE, new QueueRecord.Pause("work", true))).isEqualTo(IGNORED);
-        assertThat(Objects.requireNonNull(log.state().services().get("work")).pause()).contains(pause);
+        assertThat(Objects.requireNonNull(log.state().services().get("work")).pause())
+                .contains(pause);
         assertThat(log.take(1)).isEmpty();
         log.write(ALICE, new QueueRecord.Pause("work", false));
         assertThat(log.take(1)).containsExactly(id);
@@ -133,13 +136,15 @@ final class TenantRulesTest {
         for (int round = 0; round < 2_000; round++) {
             log.apply(batches.next());
             LedgerService service = log.state().services().get("work");
-            boolean isDue = service != null && service.nextStart(take(1, 2, 3), log.state().writer(CAROL), log.now) <= log.now;
+            boolean isDue = service != null
+                    && service.nextStart(take(1, 2, 3), log.state().writer(CAROL), log.now) <= log.now;
             List<BinaryId> jobs = log.jobsOf(CAROL, take(1, 2, 3));
             taken += jobs.size();
 
             assertThat(isDue || jobs.isEmpty()).isTrue();
             if (service != null && jobs.isEmpty()) { // or a worker would write empty takes without a pause
-                assertThat(service.nextStart(take(1, 2, 3), log.state().writer(CAROL), log.now)).isGreaterThan(log.now);
+                assertThat(service.nextStart(take(1, 2, 3), log.state().writer(CAROL), log.now))
+                        .isGreaterThan(log.now);
             }
         }
         assertThat(taken).isGreaterThan(100);

@@ -98,7 +98,8 @@ final class TestLog {
     }
 
     static QueueRecord.Submit job(String group, long due, TeamTerms team) {
-        return new QueueRecord.Submit(new JobTerms("work", 30_000, 2, 0, "", group, team), due, 0, 1_000, Map.of(), CONTENT);
+        return new QueueRecord.Submit(
+                new JobTerms("work", 30_000, 2, 0, "", group, team), due, 0, 1_000, Map.of(), CONTENT);
     }
 
     /** Goes on from the encoding of the present state, as a new reader does. */

@@ -34,11 +34,14 @@ final class UndoRulesTest {
     private List<LedgerJob> undo(BinaryId id, boolean hasUndone) {
         assertThat(log.take(1)).containsExactly(id);
         assertThat(log.get(id).isUndoing()).isTrue();
-        return log.write(CAROL, new QueueRecord.Undone(id, log.get(id).token(), hasUndone)).ended();
+        return log.write(CAROL, new QueueRecord.Undone(id, log.get(id).token(), hasUndone))
+                .ended();
     }
 
     private BinaryId runChildOf(BinaryId parent) {
-        BinaryId child = log.jobsOf(CAROL, new QueueRecord.Spawn(parent, log.get(parent).token(), "child", job(1))).get(0);
+        BinaryId child = log.jobsOf(
+                        CAROL, new QueueRecord.Spawn(parent, log.get(parent).token(), "child", job(1)))
+                .get(0);
         assertThat(log.take(1)).containsExactly(child);
         return child;
     }
@@ -161,7 +164,9 @@ final class UndoRulesTest {
         }
 
         assertThat(ended).anyMatch(job -> job.successor().isPresent());
-        assertThat(ended.stream().filter(job -> job.status() == LedgerJob.Status.CANCELLED).map(job -> job.undo().stage()))
+        assertThat(ended.stream()
+                        .filter(job -> job.status() == LedgerJob.Status.CANCELLED)
+                        .map(job -> job.undo().stage()))
                 .containsOnly(JobUndo.Stage.NONE, JobUndo.Stage.SKIPPED, JobUndo.Stage.FINISHED);
         log.sweep();
         assertThat(log.state().lastCut().id().toString()).isEqualTo("b07f995fe9fc960ab2b17ccd9f0a73fb");

@@ -136,7 +136,9 @@ final class SalvageLedgerTest {
     private BinaryId submit(IfBusy choice) {
         hasSecondRules = true;
         JobTerms terms = new JobTerms("work", 30_000, 2, 0, "", "doc", new TeamTerms("", Map.of(), choice, 0, false));
-        return write(ALICE, new QueueRecord.Submit(terms, 0, 0, 1, Map.of(), CONTENT)).ids().get(0);
+        return write(ALICE, new QueueRecord.Submit(terms, 0, 0, 1, Map.of(), CONTENT))
+                .ids()
+                .get(0);
     }
 
     @Test
