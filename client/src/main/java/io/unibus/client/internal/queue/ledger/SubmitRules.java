@@ -1,10 +1,10 @@
 package io.unibus.client.internal.queue.ledger;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.record.BusyRule;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
-import io.unibus.client.job.IfBusy;
 import io.unibus.protocol.Endpoint;
 import java.util.List;
 import java.util.Optional;
@@ -40,12 +40,12 @@ final class SubmitRules {
     RecordVerdict submit(QueueRecord.Submit record, BinaryId id) {
         JobSource source = sourceOf(record, id);
         BinaryId earlier = holderOfKey(source)
-                .or(() -> rivalOf(source, IfBusy.SKIP).map(LedgerJob::id))
+                .or(() -> rivalOf(source, BusyRule.SKIP).map(LedgerJob::id))
                 .orElse(id);
         if (isKnown(earlier)) {
             return new RecordVerdict(RecordVerdict.Kind.DUPLICATE, List.of(earlier));
         }
-        Optional<LedgerJob> replaced = rivalOf(source, IfBusy.REPLACE).filter(SubmitRules::isReplaceable);
+        Optional<LedgerJob> replaced = rivalOf(source, BusyRule.REPLACE).filter(SubmitRules::isReplaceable);
         LedgerJob job =
                 new LedgerJob(id, source, "", replaced.map(LedgerJob::submitted).orElse(now));
         boolean hasKey = !record.terms().key().isEmpty();
@@ -76,7 +76,7 @@ final class SubmitRules {
     }
 
     /** Returns the youngest job of the group of a new one that has this option. */
-    private Optional<LedgerJob> rivalOf(JobSource next, IfBusy option) {
+    private Optional<LedgerJob> rivalOf(JobSource next, BusyRule option) {
         if (next.terms().team().ifBusy() != option) {
             return Optional.empty();
         }
@@ -92,7 +92,7 @@ final class SubmitRules {
 
     /** Returns false also for a job with a signal, which its successor would lack. */
     private static boolean isReplaceable(LedgerJob job) {
-        return job.token == 0 && job.terms().team().ifBusy() == IfBusy.REPLACE && job.flow.isEmpty();
+        return job.token == 0 && job.terms().team().ifBusy() == BusyRule.REPLACE && job.flow.isEmpty();
     }
 
     private boolean isKnown(BinaryId job) {
@@ -120,7 +120,7 @@ final class SubmitRules {
         JobSource source = schedule.source();
         if (members.rightsOf(source.submitter(), state.link)
                         .mayCall(source.terms().service())
-                && rivalOf(source, IfBusy.SKIP).isEmpty()) {
+                && rivalOf(source, BusyRule.SKIP).isEmpty()) {
             LedgerJob job = new LedgerJob(tick.job(), source, schedule.name(), tick.time());
             if (!fits(job)) {
                 return RecordVerdict.FULL;

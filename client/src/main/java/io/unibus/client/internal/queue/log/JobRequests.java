@@ -1,11 +1,13 @@
 package io.unibus.client.internal.queue.log;
 
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
+import io.unibus.client.internal.queue.record.BusyRule;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.JobRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -45,7 +47,7 @@ public final class JobRequests {
                 new TeamTerms(
                         request.tenant().orElse(""),
                         request.tags(),
-                        request.ifBusy(),
+                        BusyRule.valueOf(request.ifBusy().name()),
                         request.maxDelay().orElse(Duration.ZERO).toMillis(),
                         marksAttempts && request.hasChosenAttempts()));
     }
@@ -89,7 +91,7 @@ public final class JobRequests {
         JobRequest request = JobRequest.to(terms.service())
                 .content(QueueFiles.contentOf(record.content(), files, BoundedWaits.TIMEOUT))
                 .lease(Duration.ofMillis(terms.leaseMillis()))
-                .ifBusy(team.ifBusy())
+                .ifBusy(IfBusy.valueOf(team.ifBusy().name()))
                 .priority(terms.priority())
                 .backoff(Duration.ofMillis(record.backoff()));
         request = record.content().file().isEmpty() ? request : request.inlineLimit(0);

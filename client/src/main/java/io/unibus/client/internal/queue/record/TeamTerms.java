@@ -2,7 +2,6 @@ package io.unibus.client.internal.queue.record;
 
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
-import io.unibus.client.job.IfBusy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
@@ -19,10 +18,10 @@ import java.util.TreeMap;
  * @param hasChosenAttempts whether the submitter has set the attempts, so that no worker may add any
  */
 public record TeamTerms(
-        String tenant, Map<String, String> tags, IfBusy ifBusy, long maxDelay, boolean hasChosenAttempts) {
-    public static final TeamTerms NONE = new TeamTerms("", Map.of(), IfBusy.WAIT, 0, false);
+        String tenant, Map<String, String> tags, BusyRule ifBusy, long maxDelay, boolean hasChosenAttempts) {
+    public static final TeamTerms NONE = new TeamTerms("", Map.of(), BusyRule.WAIT, 0, false);
 
-    private static final List<IfBusy> IF_BUSY_CODES = List.of(IfBusy.WAIT, IfBusy.SKIP, IfBusy.REPLACE);
+    private static final List<BusyRule> IF_BUSY_CODES = List.of(BusyRule.values());
 
     public TeamTerms {
         if (!tenant.isEmpty()) {

@@ -10,11 +10,11 @@ import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.ledger.MemberRoles;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.ledger.RecordRights;
+import io.unibus.client.internal.queue.record.BusyRule;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
-import io.unibus.client.job.IfBusy;
 import io.unibus.protocol.Endpoint;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -252,10 +252,10 @@ final class SalvageLedger {
         Optional<Job> rival = rivalOf(job.source);
         if (!taken.isEmpty()) {
             listIfUncertain(job, KEY_TAKEN, taken.stream().anyMatch(certainKeys::contains));
-        } else if (rival.isPresent() && terms.team().ifBusy() == IfBusy.SKIP) {
+        } else if (rival.isPresent() && terms.team().ifBusy() == BusyRule.SKIP) {
             listIfUncertain(job, SKIPPED, rival.get().seenAt >= afterLastHole);
         } else {
-            rival.filter(old -> !old.hasRun && old.source.terms().team().ifBusy() == IfBusy.REPLACE)
+            rival.filter(old -> !old.hasRun && old.source.terms().team().ifBusy() == BusyRule.REPLACE)
                     .ifPresent(old -> jobs.remove(old.id));
             job.due = due;
             job.seenAt = lastPosition;
@@ -273,7 +273,7 @@ final class SalvageLedger {
 
     /** Returns the job that a new one skips or replaces, by the ledger's rule. */
     private Optional<Job> rivalOf(JobSource next) {
-        if (next.terms().team().ifBusy() == IfBusy.WAIT) {
+        if (next.terms().team().ifBusy() == BusyRule.WAIT) {
             return Optional.empty();
         }
         Deque<Job> group = groupOf(next);

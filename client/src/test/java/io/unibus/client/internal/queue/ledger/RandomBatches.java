@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.ledger;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.ArchiveFile;
+import io.unibus.client.internal.queue.record.BusyRule;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
@@ -11,7 +12,6 @@ import io.unibus.client.internal.queue.record.StartLimit;
 import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.queue.record.TenantLimits;
 import io.unibus.client.internal.queue.record.WriterId;
-import io.unibus.client.job.IfBusy;
 import io.unibus.protocol.frame.MessageType;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +65,7 @@ final class RandomBatches {
         return switch (jobs.isEmpty() ? 0 : random.nextInt(10)) {
             case 0 ->
                 hasSecondRules() && oneIn(3)
-                        ? ifBusy(oneOf(List.of(IfBusy.SKIP, IfBusy.REPLACE)))
+                        ? ifBusy(oneOf(List.of(BusyRule.SKIP, BusyRule.REPLACE)))
                         : submit(oneIn(2) ? "key " + random.nextInt(20) : "");
             case 1, 2 ->
                 new QueueRecord.Take(
@@ -131,8 +131,8 @@ final class RandomBatches {
                 : Optional.of(new ArchiveFile(new BinaryId(random.nextLong(), 2), random.nextInt(8 << 20), 0, log.now));
     }
 
-    private QueueRecord.Submit ifBusy(IfBusy choice) {
-        long maxDelay = choice == IfBusy.REPLACE ? random.nextInt(3) * 3_000L : 0;
+    private QueueRecord.Submit ifBusy(BusyRule choice) {
+        long maxDelay = choice == BusyRule.REPLACE ? random.nextInt(3) * 3_000L : 0;
         return TestLog.job(oneOf(NAMES), due(), new TeamTerms(tenant(), Map.of(), choice, maxDelay, false));
     }
 
@@ -191,7 +191,7 @@ final class RandomBatches {
                     name,
                     oneOf(List.of("* * * * *", "0 9 * * *")),
                     "UTC",
-                    hasSecondRules() && oneIn(2) ? ifBusy(IfBusy.SKIP) : submit(""));
+                    hasSecondRules() && oneIn(2) ? ifBusy(BusyRule.SKIP) : submit(""));
         }
         return oneIn(4)
                 ? new QueueRecord.Unschedule(name)
@@ -208,7 +208,11 @@ final class RandomBatches {
                 oneIn(3) ? oneOf(NAMES) : "",
                 hasSecondRules()
                         ? new TeamTerms(
-                                tenant(), oneIn(3) ? Map.of("order", oneOf(NAMES)) : Map.of(), IfBusy.WAIT, 0, oneIn(3))
+                                tenant(),
+                                oneIn(3) ? Map.of("order", oneOf(NAMES)) : Map.of(),
+                                BusyRule.WAIT,
+                                0,
+                                oneIn(3))
                         : TeamTerms.NONE);
         return new QueueRecord.Submit(terms, due(), 0, 1_000, Map.of(), content());
     }

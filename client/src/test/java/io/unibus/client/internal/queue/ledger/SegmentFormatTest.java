@@ -11,12 +11,12 @@ import io.unibus.client.internal.queue.archive.SegmentBuilder;
 import io.unibus.client.internal.queue.archive.SegmentFormat;
 import io.unibus.client.internal.queue.archive.SegmentReader;
 import io.unibus.client.internal.queue.record.ArchiveFile;
+import io.unibus.client.internal.queue.record.BusyRule;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.TeamTerms;
-import io.unibus.client.job.IfBusy;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.internal.file.FileReservation;
 import java.util.ArrayList;
@@ -59,7 +59,7 @@ final class SegmentFormatTest {
 
     /** Ends a job whose step has some value, and adds it with its three records. */
     private LedgerJob add(String key, byte[] value) {
-        TeamTerms team = new TeamTerms("acme", Map.of("order", key), IfBusy.WAIT, 0, false);
+        TeamTerms team = new TeamTerms("acme", Map.of("order", key), BusyRule.WAIT, 0, false);
         QueueRecord submit = new QueueRecord.Submit(
                 new JobTerms("work", 30_000, 2, 0, key, "", team), 0, 0, 1_000, Map.of(), TestLog.CONTENT);
         QueueBatch first = log.batch(BOB, log.state().lastCut(), List.of(submit));

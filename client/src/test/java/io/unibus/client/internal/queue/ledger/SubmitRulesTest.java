@@ -15,6 +15,7 @@ import static io.unibus.client.internal.queue.ledger.TestLog.keyed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.record.BusyRule;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -22,7 +23,6 @@ import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.client.internal.queue.record.StartLimit;
 import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.queue.record.TenantLimits;
-import io.unibus.client.job.IfBusy;
 import io.unibus.protocol.frame.MessageType;
 import java.util.HexFormat;
 import java.util.List;
@@ -37,11 +37,11 @@ final class SubmitRulesTest {
     private final TestLog log = TestLog.withSecondRules();
 
     private QueueRecord.Submit edit() {
-        return job("doc", log.now + 5_000, new TeamTerms("", Map.of(), IfBusy.REPLACE, 20_000, false));
+        return job("doc", log.now + 5_000, new TeamTerms("", Map.of(), BusyRule.REPLACE, 20_000, false));
     }
 
     private static QueueRecord.Submit unique(long due) {
-        return job("doc", due, new TeamTerms("", Map.of(), IfBusy.SKIP, 0, false));
+        return job("doc", due, new TeamTerms("", Map.of(), BusyRule.SKIP, 0, false));
     }
 
     @Test
@@ -190,7 +190,7 @@ final class SubmitRulesTest {
     @Test
     void workerAddsAttemptsUnlessTheSubmitterHasChosenThem() {
         for (boolean isChosen : List.of(true, false)) {
-            BinaryId id = log.run(job("", 0, new TeamTerms("", Map.of(), IfBusy.WAIT, 0, isChosen)));
+            BinaryId id = log.run(job("", 0, new TeamTerms("", Map.of(), BusyRule.WAIT, 0, isChosen)));
             log.fail(id, 0);
             log.take(1);
             log.write(CAROL, new QueueRecord.Fail(id, 2, "failed", "", false, 0, true));
@@ -216,7 +216,7 @@ final class SubmitRulesTest {
     @Test
     void newRecordsHaveTheirBytesAndCountOnlyUnderTheirLink() {
         BinaryId id = BinaryId.parse("11".repeat(16));
-        TeamTerms team = new TeamTerms("t", Map.of("n", "v"), IfBusy.REPLACE, 5, true);
+        TeamTerms team = new TeamTerms("t", Map.of("n", "v"), BusyRule.REPLACE, 5, true);
         Map<QueueRecord, String> vectors = Map.of(
                 new QueueRecord.Submit(
                         new JobTerms("s", 1_000, 1, 0, "", "g", team),

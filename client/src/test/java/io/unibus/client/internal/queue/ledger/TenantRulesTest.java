@@ -11,11 +11,11 @@ import static io.unibus.client.internal.queue.ledger.TestLog.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.record.BusyRule;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.StartLimit;
 import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.queue.record.TenantLimits;
-import io.unibus.client.job.IfBusy;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,7 +29,7 @@ final class TenantRulesTest {
     private final TestLog log = TestLog.withSecondRules();
 
     private BinaryId submit(String tenant) {
-        return log.submit(job("", 0, new TeamTerms(tenant, Map.of(), IfBusy.WAIT, 0, false)));
+        return log.submit(job("", 0, new TeamTerms(tenant, Map.of(), BusyRule.WAIT, 0, false)));
     }
 
     private void submit(String tenant, int jobs) {

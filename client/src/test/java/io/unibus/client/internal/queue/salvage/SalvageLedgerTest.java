@@ -7,6 +7,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.ledger.MemberRoles;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.record.BusyRule;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
@@ -14,7 +15,6 @@ import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.queue.record.WriterId;
-import io.unibus.client.job.IfBusy;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
@@ -133,7 +133,7 @@ final class SalvageLedgerTest {
         assertThat(ledger.jobs()).map(job -> job.error).containsExactly("", "forgotten");
     }
 
-    private BinaryId submit(IfBusy choice) {
+    private BinaryId submit(BusyRule choice) {
         hasSecondRules = true;
         JobTerms terms = new JobTerms("work", 30_000, 2, 0, "", "doc", new TeamTerms("", Map.of(), choice, 0, false));
         return write(ALICE, new QueueRecord.Submit(terms, 0, 0, 1, Map.of(), CONTENT))
@@ -143,18 +143,18 @@ final class SalvageLedgerTest {
 
     @Test
     void replacedAndSkippedJobsAreNotRevived() {
-        submit(IfBusy.REPLACE);
-        BinaryId last = submit(IfBusy.REPLACE);
-        submit(IfBusy.SKIP);
+        submit(BusyRule.REPLACE);
+        BinaryId last = submit(BusyRule.REPLACE);
+        submit(BusyRule.SKIP);
 
         assertThat(ledger.jobs()).map(job -> job.id).containsExactly(last);
     }
 
     @Test
     void jobThatMayNotHaveBeenSkippedIsListedAndOpensOnceItRuns() {
-        submit(IfBusy.SKIP);
+        submit(BusyRule.SKIP);
         position++;
-        BinaryId second = submit(IfBusy.SKIP);
+        BinaryId second = submit(BusyRule.SKIP);
         assertThat(ledger.jobs()).map(job -> job.error).containsExactly("", "skipped");
 
         write(BOB, new QueueRecord.Progress(second, 1, "half"));
@@ -163,7 +163,7 @@ final class SalvageLedgerTest {
 
     @Test
     void jobThatHasBegunToUndoIsNeverOpenAgain() {
-        BinaryId id = submit(IfBusy.WAIT);
+        BinaryId id = submit(BusyRule.WAIT);
         write(BOB, new QueueRecord.OweUndo(id, 1));
         write(BOB, new QueueRecord.Cancel(id));
         write(BOB, new QueueRecord.Release(id, 2, 0));
