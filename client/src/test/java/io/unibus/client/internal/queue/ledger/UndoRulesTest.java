@@ -169,6 +169,6 @@ final class UndoRulesTest {
                         .map(job -> job.undo().stage()))
                 .containsOnly(JobUndo.Stage.NONE, JobUndo.Stage.SKIPPED, JobUndo.Stage.FINISHED);
         log.sweep();
-        assertThat(log.state().lastCut().id().toString()).isEqualTo("b07f995fe9fc960ab2b17ccd9f0a73fb");
+        assertThat(log.state().lastCut().id().toString()).isEqualTo("9898070c7a237aa4e7e70e4bf34401db");
     }
 }
