@@ -105,6 +105,10 @@ class UndosTest(Test):
             await self.reserve(job, "a")
             with self.fails("invalid-undo"):
                 await job.step("outer", lambda: self.reserve(job, "inner"))
+            with self.fails("invalid-undo", "independent"):
+                await job.step("optional", str, independent=True, undo=lambda: None)
+            with self.fails("invalid-undo", "wait after that step"):
+                await job.step("slow", lambda: job.sleep("nap", 30), undo=lambda: None)
             with self.assertRaisesRegex(TypeError, "no value before that step"):
                 booking: str = await job.step("book", lambda: self.do("book"), undo=lambda: self.undo(booking))
 

@@ -103,6 +103,9 @@ test('a handler that succeeds undoes nothing', async () => {
       job.step('outer', () => reserve(job, 'inner')),
       { code: 'invalid-undo' },
     );
+    const undo = () => {};
+    await assert.rejects(job.step('optional', () => '', { undo, independent: true }), /do not make it independent/);
+    await assert.rejects(job.step('slow', () => job.sleep('nap', 30_000), { undo }), /wait after that step/);
   });
 
   assert.deepEqual(effects, ['+a']);

@@ -24,6 +24,12 @@ def check_nesting(operation: RunOperation, around: tuple[RunOperation, ...]) -> 
         raise PermanentError(
             "invalid-undo", f"the step {operation.name!r} has an undo, and is inside the step {outer!r}: give the undo to the outer step"
         )
+    if operation.has_undo and operation.is_independent:
+        raise PermanentError(
+            "invalid-undo", f"the step {operation.name!r} has an undo, so no replay may leave it out: do not make it independent"
+        )
+    if operation.is_wait and any(step.has_undo for step in operation.outer):  # a cancel would leave the step's effect behind
+        raise PermanentError("invalid-undo", f"{operation.name!r} waits inside a step with an undo: wait after that step")
 
 
 class StepUndo:

@@ -12,7 +12,7 @@ export type Outcome = (
   | { kind: 'fail'; tried: FailedTry }
 ) & { endedMs?: number | undefined };
 
-type Fields = 'kind' | 'name' | 'count' | 'stored' | 'id' | 'number' | 'outer' | 'isIndependent' | 'keepsFailure' | 'perform';
+type Fields = 'kind' | 'name' | 'count' | 'stored' | 'id' | 'number' | 'outer' | 'isIndependent' | 'keepsFailure' | 'hasUndo' | 'perform';
 
 /** One call of a step, a spawn or a wait. */
 export class RunOperation {
@@ -32,6 +32,7 @@ export class RunOperation {
   /** Is true if it neither binds nor waits for those that do. The same then holds for all inside it. */
   readonly isIndependent: boolean;
   readonly keepsFailure: boolean;
+  readonly hasUndo: boolean;
   /**
    * It goes from `new` or `due` over `started` to `done`. A wait or a spawn can be `pending` in between, and is then `due` again.
    * - `due`: It only repeats the past, or the host has called it ready.
@@ -68,6 +69,7 @@ export class RunOperation {
     this.outer = fields.outer;
     this.isIndependent = fields.isIndependent;
     this.keepsFailure = fields.keepsFailure;
+    this.hasUndo = fields.hasUndo;
     this.perform = fields.perform;
   }
 

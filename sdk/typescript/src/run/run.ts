@@ -46,14 +46,22 @@ export function nextTurn(): Promise<void> {
   return new Promise((resolve) => realTimers.setImmediate(resolve));
 }
 
-/** Refuses an operation that no replay could find or finish. `outer` is the step around one with an undo. */
-function checkNesting(name: string, outer: RunOperation | undefined): void {
+/** Refuses an operation that no replay could find or finish. */
+function checkNesting(name: string, kind: OperationKind, terms: { undo?: unknown; isIndependent?: unknown }, around: readonly RunOperation[]): void {
+  const outer = around.at(-1);
   if (enclosing.getStore()?.steps.some(({ stored }) => isUndo(stored))) {
     throw new PermanentError('invalid-undo', `'${name}' begins inside an undo, which can use no steps, children or waits`);
   }
-  if (outer) {
+  if (terms.undo && outer) {
     const cure = 'give the undo to the outer step';
     throw new PermanentError('invalid-undo', `The step '${name}' has an undo, and is inside the step '${outer.name}': ${cure}`);
+  }
+  if (terms.undo && terms.isIndependent) {
+    throw new PermanentError('invalid-undo', `The step '${name}' has an undo, so no replay may leave it out: do not make it independent`);
+  }
+  // A cancel during that wait would leave the step's effect behind.
+  if (kind !== 'step' && kind !== 'spawn' && around.some(({ hasUndo }) => hasUndo)) {
+    throw new PermanentError('invalid-undo', `'${name}' waits inside a step with an undo: wait after that step`);
   }
 }
 
@@ -270,7 +278,7 @@ export class StepRun {
     } catch (error) {
       return await this.refuse(error);
     }
-    checkNesting(name, terms.undo && outer.at(-1));
+    checkNesting(name, kind, terms, outer);
     this.#order.open.checkOverlap(name, kind, outer);
     if (this.#begun++ === 0) onAbort(this.abort.signal, (reason) => this.#order.stop(this.#excused(reason)));
     const count = this.counts.next(name);
@@ -288,6 +296,7 @@ export class StepRun {
       outer,
       isIndependent: terms.isIndependent === true || outer.some(({ isIndependent }) => isIndependent),
       keepsFailure: terms.keepsFailure === true,
+      hasUndo: terms.undo !== undefined,
       perform,
     });
     if (operation.isWait && kind !== 'pause') for (const step of operation.enclosing) step.onInnerWait?.(operation);

@@ -93,6 +93,9 @@ final class ConversationPromisesTest {
         } else if (job.text().equals("delegate")) {
             say(job, 1, "I ask.");
             job.join(List.of(job.spawn("child", JobRequest.to("helper").text("secret"))));
+        } else if (job.text().equals("delegate and fail")) {
+            job.join(List.of(job.spawn("child", JobRequest.to("helper").text("secret"))));
+            throw JobFailureException.permanent("broken", "the model is gone");
         } else if (job.text().equals("think")) {
             job.waitForSignal("go");
         } else if (job.text().equals("pay and fail")) {
@@ -313,6 +316,22 @@ final class ConversationPromisesTest {
         assertThat(world.time.passUntil(() -> values.list(MARKS).isEmpty(), Duration.ofHours(1)))
                 .isTrue();
         assertThat(later.stats().retention().archiveFullness()).isZero();
+    }
+
+    @Test
+    void deletionFindsTheArchivedChildOfAForgottenTurn() {
+        scene.jobs(world.bob).work("helper", job -> job.reply("helped"));
+        JobHandle failed = send("anna", "delegate and fail");
+        assertFails("broken", failed);
+        String child = failed.details().children().get(0).id();
+        assertThat(failed.forget()).isTrue();
+        scene.trim();
+        JobQueue later = scene.jobs(scene.started(world.invite(scene.room, "dave")));
+        assertThat(later.find(child)).isPresent();
+
+        assertThat(later.conversations().delete("anna")).isTrue();
+
+        assertThat(later.find(child)).isEmpty();
     }
 
     private static List<String> archivedBy(JobQueue queue) {

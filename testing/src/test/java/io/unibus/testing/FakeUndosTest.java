@@ -132,6 +132,14 @@ final class FakeUndosTest {
             reserve(run, "a");
             assertThatThrownBy(() -> run.voidStep("outer", () -> reserve(run, "inner")))
                     .hasMessageContaining("give the undo to the outer step");
+            StepOption undo = StepOption.undo(() -> effects.add("-"));
+            assertThatThrownBy(() -> run.step("optional", undo.and(StepOption.INDEPENDENT), () -> ""))
+                    .hasMessageContaining("do not make it independent");
+            assertThatThrownBy(() -> run.step("slow", undo, () -> {
+                        run.sleep("nap", Duration.ofSeconds(30));
+                        return "";
+                    }))
+                    .hasMessageContaining("wait after that step");
         });
 
         assertThat(effects).containsExactly("+a");

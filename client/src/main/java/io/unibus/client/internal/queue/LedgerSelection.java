@@ -101,7 +101,8 @@ final class LedgerSelection implements JobSelection {
 
     private static boolean mayChange(QueueLog log, OwnRights own, JobChange change, LedgerJob job) {
         boolean manages = new JobControls(log).manages(job.terms().service());
-        if (own.onlyReads() || !(manages || (isOwn(own, job) && !JobControls.isOnlyForManagers(change)))) {
+        boolean needsManager = JobControls.isOnlyForManagers(change) || (change == JobChange.FORGET && job.isUndoing());
+        if (own.onlyReads() || !(manages || (isOwn(own, job) && !needsManager))) {
             return false;
         }
         if (change == JobChange.RETRY) {

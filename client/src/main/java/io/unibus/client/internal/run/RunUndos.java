@@ -36,13 +36,25 @@ public final class RunUndos {
         }
     }
 
-    /** Refuses a step that no replay could find, since that skips the steps around it. */
-    static void requireOutermost(String name, StepOption option, List<RunOperation> outer) {
+    /** Refuses a step with an undo that a replay might not find. */
+    static void requireFindable(String name, StepOption option, List<RunOperation> outer) {
+        if (option.undoOfStored().isPresent() && option.isIndependent()) {
+            throw JobFailureException.permanent(
+                    INVALID, "the step '" + name + "' has an undo, so no replay may leave it out: do not make it independent");
+        }
         if (option.undoOfStored().isPresent() && !outer.isEmpty()) {
             throw JobFailureException.permanent(
                     INVALID,
                     "the step '" + name + "' has an undo, and is inside the step '" + outer.get(0).name
                             + "': give the undo to the outer step");
+        }
+    }
+
+    /** Refuses a wait inside a step with an undo, since a cancel during that wait would leave its effect behind. */
+    static void requireOutsideUndoable(String wait, List<RunOperation> outer) {
+        if (outer.stream().anyMatch(step -> step.option.undoOfStored().isPresent())) {
+            throw JobFailureException.permanent(
+                    INVALID, "'" + wait + "' waits inside a step with an undo: wait after that step");
         }
     }
 

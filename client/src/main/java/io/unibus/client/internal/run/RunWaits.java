@@ -31,6 +31,9 @@ final class RunWaits {
 
     /** Runs a wait or a spawn. The poll gets the name to store. */
     <T> T await(String name, Kind kind, Function<String, Optional<Ended<T>>> poll) {
+        if (kind != Kind.SPAWN) {
+            RunUndos.requireOutsideUndoable(name, branches.enclosingSteps());
+        }
         return await(order.begin(name, kind, branches.enclosingSteps(), RunOperation.PLAIN), stored -> {
             order.send();
             return poll.apply(stored);

@@ -67,7 +67,7 @@ final class StepWork {
 
     /** @param work returns the writer of its value */
     CallPart run(String name, StepOption option, Callable<Supplier<CallPart>> work) throws Exception {
-        RunUndos.requireOutermost(name, option, branches.enclosingSteps());
+        RunUndos.requireFindable(name, option, branches.enclosingSteps());
         StepTries tries = new StepTries(option);
         Optional<FailedTry> last = Optional.empty();
         while (true) {

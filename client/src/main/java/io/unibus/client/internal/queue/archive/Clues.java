@@ -66,6 +66,7 @@ public final class Clues {
         trait.accept("key", terms.givenKey());
         trait.accept("group", terms.group());
         trait.accept("tenant", terms.team().tenant());
+        trait.accept("parent", job.origin().map(origin -> origin.parent().toString()).orElse(""));
         terms.team().tags().forEach((name, value) -> trait.accept("tag", name + "=" + value));
         trait.accept(ERROR, job.code().isEmpty() && job.failures().isEmpty() ? "" : ERROR);
     }
@@ -94,6 +95,10 @@ public final class Clues {
 
     public Clues group(String group) {
         return anyOf("group", Stream.of(group));
+    }
+
+    public Clues parents(Collection<BinaryId> parents) {
+        return anyOf("parent", parents.stream().map(BinaryId::toString));
     }
 
     public Clues tenant(String tenant) {

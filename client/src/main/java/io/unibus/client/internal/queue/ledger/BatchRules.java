@@ -116,7 +116,8 @@ final class BatchRules {
     }
 
     private RecordVerdict control(QueueRecord.Control record, LedgerJob job) {
-        if (!controls(job.source())) {
+        boolean skipsUndos = record instanceof QueueRecord.Forget && job.isUndoing();
+        if (skipsUndos ? !members.manages(sender, job.terms().service(), state.link) : !controls(job.source())) {
             return RecordVerdict.DENIED;
         }
         if (!canTake(job, record)) {

@@ -201,11 +201,14 @@ public final class EndedJobs implements LedgerObserver {
     }
 
     private final class Lookup {
+        private static final int MAX_REPEATS = 3;
+
         private final Clues clues;
         private final Predicate<LedgerJob> kind;
         private final int enough;
         private final int limit;
         private final Map<BinaryId, LedgerJob> jobs = new LinkedHashMap<>();
+        private boolean hasGap;
 
         Lookup(Clues clues, Predicate<LedgerJob> kind, int enough, int limit) {
             this.clues = clues;
@@ -215,14 +218,35 @@ public final class EndedJobs implements LedgerObserver {
         }
 
         List<LedgerJob> in(Places places) {
-            add(places.recent());
-            boolean isEnough = jobs.size() >= enough
-                    || places.log().anyMatch(places.logAfter(), places.logThrough(), part -> read(part.blocks()));
-            for (int i = places.files().size() - 1; i >= 0 && !isEnough; i--) {
-                ArchiveFile file = places.files().get(i);
-                isEnough = clues.fit(file) && read(segments.blocksOf(file).orElse(List.of()));
+            Places read = places;
+            // A worker may have archived the missing part of the log meanwhile, or merged the missing file into another.
+            for (int round = 0; !isEnoughIn(read) && hasGap && round < MAX_REPEATS; round++) {
+                Places now = places(kind);
+                if (now.files().equals(read.files())) {
+                    break;
+                }
+                read = now;
             }
             return List.copyOf(jobs.values());
+        }
+
+        private boolean isEnoughIn(Places places) {
+            hasGap = false;
+            add(places.recent());
+            boolean isEnough = jobs.size() >= enough
+                    || places.log().anyMatch(places.logAfter(), places.logThrough(), part -> {
+ hasGap |= !part.isWhole();
+ return read(part.blocks());
+ });
+            for (int i = places.files().size() - 1; i >= 0 && !isEnough; i--) {
+                ArchiveFile file = places.files().get(i);
+                if (clues.fit(file)) {
+                    Optional<List<JobBlock>> blocks = segments.blocksOf(file);
+                    hasGap |= blocks.isEmpty();
+                    isEnough = read(blocks.orElse(List.of()));
+                }
+            }
+            return isEnough;
         }
 
         /** Returns whether there are enough jobs now. */
@@ -230,7 +254,7 @@ public final class EndedJobs implements LedgerObserver {
             for (int i = blocks.size() - 1; i >= 0 && jobs.size() < limit; i--) {
                 if (clues.fit(blocks.get(i))) {
                     segments.jobsIn(blocks.get(i), clues)
-                            .ifPresent(all -> add(all.stream().filter(kind).toList()));
+                            .ifPresentOrElse(all -> add(all.stream().filter(kind).toList()), () -> hasGap = true);
                 }
             }
             return jobs.size() >= enough;

@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.log;
 
 import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
+import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.archive.JobBlock;
 import io.unibus.client.internal.queue.archive.SegmentBuilder;
@@ -152,7 +153,7 @@ final class SegmentUploads {
         List<JobBlock> blocks = new ArrayList<>(added);
         List<ArchiveFile> absorbed = new ArrayList<>();
         for (ArchiveFile small : smallFiles(added, list)) {
-            segments.wholeBlocksOf(small).ifPresent(older -> {
+            blocksToAbsorb(small).ifPresent(older -> {
                 blocks.addAll(0, older);
                 absorbed.add(small);
             });
@@ -170,6 +171,16 @@ final class SegmentUploads {
                         "queue {0} cannot archive its ended jobs. {1}",
                         host.epochs().room(), e.detail());
             }
+            return Optional.empty();
+        }
+    }
+
+    /** Returns empty for a file that no node shows now, since a merge is optional and must hold up no checkpoint. */
+    private Optional<List<JobBlock>> blocksToAbsorb(ArchiveFile small) {
+        try {
+            return segments.wholeBlocksOf(small);
+        } catch (ProblemException | UnreachableException e) {
+            ClientLog.debug("a file of the archive stays as it is: {0}", e.getMessage());
             return Optional.empty();
         }
     }

@@ -129,6 +129,18 @@ final class UndoRulesTest {
     }
 
     @Test
+    void onlyAManagerForgetsAJobWhoseUndoHasFailed() {
+        BinaryId id = log.jobsOf(GUEST, job(1)).get(0);
+        log.take(1);
+        log.fail(owing(id), 0);
+        log.take(1);
+        log.fail(id, 0);
+
+        assertThat(log.verdict(GUEST, new QueueRecord.Forget(id))).isEqualTo(RecordVerdict.Kind.DENIED);
+        assertThat(log.verdict(BOB, new QueueRecord.Forget(id))).isEqualTo(APPLIED);
+    }
+
+    @Test
     void childWhoseUndoFailsOutlastsItsParentAndTakesARetry() {
         BinaryId parent = log.run(job(1));
         BinaryId child = owing(runChildOf(parent));
