@@ -199,7 +199,7 @@ final class ConversationPromisesTest {
         Stream.of("1", "").forEach(text -> send("anna", text));
 
         assertThat(historyFor("anna", "2")).isEqualTo("[1]");
-        assertThat(conversations.turns("anna").get(1).messages()).isEmpty();
+        assertThat(conversations.turns("anna").get(1).messages()).contains("[]");
     }
 
     @Test

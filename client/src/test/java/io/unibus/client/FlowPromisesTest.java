@@ -150,6 +150,7 @@ final class FlowPromisesTest {
 
     @Test
     void childThatCanNeverRunFailsItsParent() {
+        scene.storage.files.maxBytes = 0; // or the large child would become a file
         Map<String, List<JobRequest>> plans = Map.of(
                 "many",
                 Collections.nCopies(100_001, CHILD),

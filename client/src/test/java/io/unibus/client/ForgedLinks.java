@@ -87,7 +87,7 @@ final class ForgedLinks {
     static byte[] ofNextVersion(RoomLink link) {
         int lastOfLabel = 2 + "unibus room link v1".length() - 1;
         byte[] bytes = Arrays.copyOf(link.bytes(), link.bytes().length);
-        bytes[lastOfLabel] = '4';
+        bytes[lastOfLabel] = '5';
         return bytes;
     }
 }
