@@ -129,7 +129,8 @@ final class ReleasedRunsIT {
                     .startsWith("FINISHED refund: stored plan\n\nnew summary")
                     .endsWith("[lookup(17) DONE, refund(48) DONE]");
             worker.stop();
-            assertThat(worker.printed()).as("the warnings of the replays").isEmpty();
+            assertThat(worker.printed().lines())
+.as("the advice for an old queue, and no warning of a replay").singleElement().asString().contains("unibus room upgrade " + QUEUE);
             return List.of(find(jobs, "support", "fail").id(), race.id(), pay.id(), refund.id());
         }
     }

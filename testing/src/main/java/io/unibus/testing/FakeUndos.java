@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** What a queue would know of the undos of a fake job. Thread-safe. */
+/** The state that a queue would keep of the undos of a fake job. Thread-safe. */
 final class FakeUndos {
     @GuardedBy("this")
     private final Set<String> owed = new HashSet<>();

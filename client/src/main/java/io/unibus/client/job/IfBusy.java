@@ -1,6 +1,6 @@
 package io.unibus.client.job;
 
-/** What a submission does if its {@linkplain JobRequest#group(String) group} has a job that waits or runs. */
+/** The choices of a submission if its {@linkplain JobRequest#group(String) group} has a job that waits or runs. */
 public enum IfBusy {
     /** The new job runs after the others. This is the default. */
     WAIT,

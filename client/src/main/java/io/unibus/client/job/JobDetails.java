@@ -45,7 +45,7 @@ public interface JobDetails {
         SPACE
     }
 
-    /** How far a job is with the undos of its steps. */
+    /** The progress of a job with the undos of its steps. */
     enum UndoState {
         /** It was cancelled or has failed for good, and waits or runs only to undo. */
         UNDOING,

@@ -5,7 +5,7 @@ import io.unibus.client.internal.codec.binary.BinaryOutput;
 import java.nio.ByteBuffer;
 
 /**
- * What a file's head says of one block.
+ * The entry of one block in a file's head.
  *
  * @param clues ascending, and not copied
  */

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /**
- * What a lookup knows of the jobs that it wants. A clue is 24 bits of an id, a key or another trait, and the head of each block lists
+ * The traits that a lookup knows of the jobs that it wants. A clue is 24 bits of an id, a key or another trait, and the head of each block lists
  * those of its jobs. So clues rule blocks out, and the jobs of the others must still be tested. Immutable.
  */
 public final class Clues {

@@ -4,7 +4,7 @@ import io.unibus.client.job.JobRequest;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a child gets from its parent. */
+/** The terms that a child gets from its parent. */
 public final class ChildTerms {
     private ChildTerms() {}
 

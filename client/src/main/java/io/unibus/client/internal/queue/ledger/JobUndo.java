@@ -1,7 +1,7 @@
 package io.unibus.client.internal.queue.ledger;
 
 /**
- * How far a job is with the undos of its steps. The other fields are set when the undos begin.
+ * The progress of a job with the undos of its steps. The other fields are set when the undos begin.
  *
  * @param cause the code with which the job has failed; empty if it was cancelled
  * @param attempts the count of its attempts before the undos, which it gets back after them
