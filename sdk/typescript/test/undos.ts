@@ -104,8 +104,14 @@ test('a handler that succeeds undoes nothing', async () => {
       { code: 'invalid-undo' },
     );
     const undo = () => {};
-    await assert.rejects(job.step('optional', () => '', { undo, independent: true }), /do not make it independent/);
-    await assert.rejects(job.step('slow', () => job.sleep('nap', 30_000), { undo }), /wait after that step/);
+    await assert.rejects(
+      job.step('optional', () => '', { undo, independent: true }),
+      /do not make it independent/,
+    );
+    await assert.rejects(
+      job.step('slow', () => job.sleep('nap', 30_000), { undo }),
+      /wait after that step/,
+    );
   });
 
   assert.deepEqual(effects, ['+a']);

@@ -47,7 +47,12 @@ export function nextTurn(): Promise<void> {
 }
 
 /** Refuses an operation that no replay could find or finish. */
-function checkNesting(name: string, kind: OperationKind, terms: { undo?: unknown; isIndependent?: unknown }, around: readonly RunOperation[]): void {
+function checkNesting(
+  name: string,
+  kind: OperationKind,
+  terms: { undo?: unknown; isIndependent?: unknown },
+  around: readonly RunOperation[],
+): void {
   const outer = around.at(-1);
   if (enclosing.getStore()?.steps.some(({ stored }) => isUndo(stored))) {
     throw new PermanentError('invalid-undo', `'${name}' begins inside an undo, which can use no steps, children or waits`);

@@ -130,7 +130,10 @@ final class ReleasedRunsIT {
                     .endsWith("[lookup(17) DONE, refund(48) DONE]");
             worker.stop();
             assertThat(worker.printed().lines())
-.as("the advice for an old queue, and no warning of a replay").singleElement().asString().contains("unibus room upgrade " + QUEUE);
+                    .as("the advice for an old queue, and no warning of a replay")
+                    .singleElement()
+                    .asString()
+                    .contains("unibus room upgrade " + QUEUE);
             return List.of(find(jobs, "support", "fail").id(), race.id(), pay.id(), refund.id());
         }
     }

@@ -137,7 +137,11 @@ final class QueueIT {
         }
 
         JobQueue later = invite(room, "carol");
-        assertThat(later.find(small.id()).orElseThrow().await(HangLimit.DURATION).bytes()).hasSize(1);
+        assertThat(later.find(small.id())
+                        .orElseThrow()
+                        .await(HangLimit.DURATION)
+                        .bytes())
+                .hasSize(1);
         JobHandle found = later.find(large.id().substring(0, 12)).orElseThrow();
         assertThat(found.info().service()).isEqualTo("zeros");
         assertThat(found.info().submitter()).isEqualTo(alice.endpoint());

@@ -27,6 +27,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
@@ -143,6 +144,7 @@ final class DamagedQueueIT {
                 JobRequest.to("report").text("all"));
         try (UnibusClient bob = connect(Identity.create(directory.resolve("bob.seed")))) {
             room.invite(bob.endpoint(), "Bob");
+            room.allow(bob.endpoint(), MemberRights.parse("read,call")); // so that his key is his own
             bob.room(room.id())
                     .jobs()
                     .submit(JobRequest.to("wait").text("of Bob").key("k"));
@@ -299,7 +301,7 @@ final class DamagedQueueIT {
         assertThat(alice.room("content").salvageJobs().jobs())
                 .extracting(JobInfo::error)
                 .containsExactly(Optional.of("content-missing"), Optional.empty());
-        assertThat(jobs.list(Set.of(JobPhase.DONE), 10)).isEmpty();
+        assertThat(jobs.list(Set.of(JobPhase.DONE), 10)).as("from the archive").hasSize(2);
         jobs.work("wait", job -> job.reply(job.text()));
 
         assertThat(jobs.submit("wait", "three").await(HangLimit.DURATION).text())

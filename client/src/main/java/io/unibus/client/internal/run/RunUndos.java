@@ -40,7 +40,8 @@ public final class RunUndos {
     static void requireFindable(String name, StepOption option, List<RunOperation> outer) {
         if (option.undoOfStored().isPresent() && option.isIndependent()) {
             throw JobFailureException.permanent(
-                    INVALID, "the step '" + name + "' has an undo, so no replay may leave it out: do not make it independent");
+                    INVALID,
+                    "the step '" + name + "' has an undo, so no replay may leave it out: do not make it independent");
         }
         if (option.undoOfStored().isPresent() && !outer.isEmpty()) {
             throw JobFailureException.permanent(

@@ -66,7 +66,8 @@ public final class Clues {
         trait.accept("key", terms.givenKey());
         trait.accept("group", terms.group());
         trait.accept("tenant", terms.team().tenant());
-        trait.accept("parent", job.origin().map(origin -> origin.parent().toString()).orElse(""));
+        trait.accept(
+                "parent", job.origin().map(origin -> origin.parent().toString()).orElse(""));
         terms.team().tags().forEach((name, value) -> trait.accept("tag", name + "=" + value));
         trait.accept(ERROR, job.code().isEmpty() && job.failures().isEmpty() ? "" : ERROR);
     }

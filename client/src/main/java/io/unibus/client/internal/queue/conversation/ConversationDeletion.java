@@ -95,13 +95,18 @@ final class ConversationDeletion {
 
     private Set<BinaryId> withDescendants(List<LedgerJob> ofGroup, Set<BinaryId> roots) {
         Set<BinaryId> all = new LinkedHashSet<>(roots);
-        List<LedgerJob> level = ofGroup.stream().filter(job -> roots.contains(job.id())).toList();
+        List<LedgerJob> level =
+                ofGroup.stream().filter(job -> roots.contains(job.id())).toList();
         Set<BinaryId> children = roots;
         while (!children.isEmpty()) {
             Set<BinaryId> parents = children;
             children = childrenOf(level);
             // A retry drops the entries of cancelled children, and a forgotten parent has none.
-            level = jobsWhere(Clues.ANY.parents(parents), job -> job.origin().filter(origin -> parents.contains(origin.parent())).isPresent());
+            level = jobsWhere(
+                    Clues.ANY.parents(parents),
+                    job -> job.origin()
+                            .filter(origin -> parents.contains(origin.parent()))
+                            .isPresent());
             level.stream().map(LedgerJob::id).forEach(children::add);
             children.removeAll(all);
             all.addAll(children);

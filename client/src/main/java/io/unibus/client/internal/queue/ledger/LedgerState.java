@@ -140,7 +140,9 @@ public final class LedgerState {
         job.key().ifPresentOrElse(key -> keys.put(key, job.id()), () -> doneWithoutKey.add(job));
         if (done.size() > sizes().doneJobs()) {
             DoneJob oldest = done.values().iterator().next();
-            boolean isHeld = hasSecondRules && isHeldAt(oldest, job.ended()) && doneWithoutKey.size() > sizes().doneJobs() - keyLimit();
+            boolean isHeld = hasSecondRules
+                    && isHeldAt(oldest, job.ended())
+                    && doneWithoutKey.size() > sizes().doneJobs() - keyLimit();
             drop(isHeld ? doneWithoutKey.iterator().next() : oldest);
         }
     }
@@ -148,7 +150,10 @@ public final class LedgerState {
     /** Drops old done jobs if keys are short, and returns whether another key fits. Under the first rules, it always does. */
     boolean makeSpaceForKey(long now) {
         while (hasSecondRules && keys.size() >= keyLimit()) {
-            Optional<DoneJob> oldest = done.values().stream().filter(job -> job.key().isPresent()).findFirst().filter(job -> !isHeldAt(job, now));
+            Optional<DoneJob> oldest = done.values().stream()
+                    .filter(job -> job.key().isPresent())
+                    .findFirst()
+                    .filter(job -> !isHeldAt(job, now));
             if (oldest.isEmpty()) {
                 return false;
             }

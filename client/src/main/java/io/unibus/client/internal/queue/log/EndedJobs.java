@@ -219,7 +219,8 @@ public final class EndedJobs implements LedgerObserver {
 
         List<LedgerJob> in(Places places) {
             Places read = places;
-            // A worker may have archived the missing part of the log meanwhile, or merged the missing file into another.
+            // A worker may have archived the missing part of the log meanwhile, or merged the missing file into
+            // another.
             for (int round = 0; !isEnoughIn(read) && hasGap && round < MAX_REPEATS; round++) {
                 Places now = places(kind);
                 if (now.files().equals(read.files())) {
@@ -235,9 +236,9 @@ public final class EndedJobs implements LedgerObserver {
             add(places.recent());
             boolean isEnough = jobs.size() >= enough
                     || places.log().anyMatch(places.logAfter(), places.logThrough(), part -> {
- hasGap |= !part.isWhole();
- return read(part.blocks());
- });
+                        hasGap |= !part.isWhole();
+                        return read(part.blocks());
+                    });
             for (int i = places.files().size() - 1; i >= 0 && !isEnough; i--) {
                 ArchiveFile file = places.files().get(i);
                 if (clues.fit(file)) {
@@ -254,7 +255,8 @@ public final class EndedJobs implements LedgerObserver {
             for (int i = blocks.size() - 1; i >= 0 && jobs.size() < limit; i--) {
                 if (clues.fit(blocks.get(i))) {
                     segments.jobsIn(blocks.get(i), clues)
-                            .ifPresentOrElse(all -> add(all.stream().filter(kind).toList()), () -> hasGap = true);
+                            .ifPresentOrElse(
+                                    all -> add(all.stream().filter(kind).toList()), () -> hasGap = true);
                 }
             }
             return jobs.size() >= enough;
