@@ -147,7 +147,7 @@ final class DamagedQueueIT {
             room.allow(bob.endpoint(), MemberRights.parse("read,call")); // so that his key is his own
             bob.room(room.id())
                     .jobs()
-                    .submit(JobRequest.to("wait").text("of Bob").key("k"));
+                    .submit(JobRequest.to("wait").text("of Bob").key("b"));
         }
     }
 
@@ -290,6 +290,9 @@ final class DamagedQueueIT {
                 .containsExactly(Optional.of("k"), Optional.of(DUE), 7, Optional.of("g"), Map.of("h", "v"));
         assertThat(copies.get(1).content().bytes()).isEqualTo(LARGE);
         assertThat(copies.get(2).body().text()).isEqualTo("of Bob");
+        assertThat(copies.get(2).key().orElseThrow())
+                .as("a guest must not get a key of the team")
+                .isNotEqualTo("b");
         assertThat(target.schedules())
                 .extracting(JobSchedule::name, JobSchedule::cron, JobSchedule::zone)
                 .containsExactly(tuple("nightly", "0 3 * * *", "Europe/Berlin"));
