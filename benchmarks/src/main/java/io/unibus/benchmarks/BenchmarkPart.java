@@ -29,6 +29,8 @@ enum BenchmarkPart {
     FILES,
     FILE_MEMORY,
     FLOW_MEMORY,
+    JOB_SEARCH,
+    JOB_TENANTS,
     JOB_RATES,
     JOB_BACKLOG,
     JOB_FLOWS,
@@ -87,6 +89,8 @@ enum BenchmarkPart {
             case WAITS -> WaitBenchmark.run(run);
             case TURNS -> TurnBenchmark.run(run);
             case STEPS -> StepBenchmark.run(run);
+            case JOB_SEARCH -> JobSearchBenchmark.run(run);
+            case JOB_TENANTS -> JobTenantBenchmark.run(run);
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
             case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();
             case JOB_FLOWS -> JobFlowBenchmark.run(run);
