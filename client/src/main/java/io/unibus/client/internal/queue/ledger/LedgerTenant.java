@@ -44,7 +44,7 @@ public final class LedgerTenant {
 
     int busy;
 
-    /** Rises with each start. Only comparisons of it are part of the state. */
+    /** Rises whenever it takes or gives up a place. Only comparisons of it are part of the state. */
     long turn;
 
     long restsUntil;

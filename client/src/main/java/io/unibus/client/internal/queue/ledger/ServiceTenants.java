@@ -70,12 +70,17 @@ final class ServiceTenants {
         retireIfIdle(tenant);
     }
 
-    /** Notes whether a job holds a place of its tenant. */
+    /** Notes whether a job holds a place of its tenant, which goes to the back when it gives one up. */
     void setBusy(LedgerJob job, boolean isBusy) {
         if (job.isBusy != isBusy) {
             job.isBusy = isBusy;
             LedgerTenant tenant = of(job);
-            change(tenant, () -> tenant.busy += isBusy ? 1 : -1);
+            change(tenant, () -> {
+                tenant.busy += isBusy ? 1 : -1;
+                if (!isBusy) {
+                    giveTurn(tenant);
+                }
+            });
         }
     }
 

@@ -46,16 +46,14 @@ final class TenantRulesTest {
     }
 
     @Test
-    void newTenantStartsWithinTwoJobsOfABacklog() {
+    void newTenantWaitsOnlyForTheRunningJobOfABacklog() {
         submit("large", 100);
-        log.finish(log.take(1).get(0));
+        BinaryId running = log.take(1).get(0);
         submit("small");
+        log.finish(running);
         log.restart();
 
-        BinaryId first = log.take(1).get(0);
-        assertThat(tenantsOf(List.of(first))).containsExactly("large");
-        log.finish(first);
-        assertThat(tenantsOf(log.take(1))).containsExactly("small");
+        assertThat(tenantsOf(log.take(2))).containsExactly("small", "large");
     }
 
     @Test
