@@ -325,6 +325,68 @@ final class ArchivePromisesTest {
     }
 
     @Test
+    void archiveGivesWayToTheContentOfAChild() {
+        start();
+        finishLarge();
+        scene.trim();
+        files.maxBytes = (files.bytes() + (1 << 20)) / 3 * 4;
+        scene.jobs(world.bob).work("small", run -> {});
+        JobRequest child = JobRequest.to("small").content(JobContent.of(MessageType.BYTES, new byte[1 << 20]));
+        scene.jobs(world.bob).work("parent", run -> run.spawn("child", child));
+        JobHandle parent = scene.submit(JobRequest.to("parent"));
+        world.time.pass(MOMENT);
+        scene.trim();
+        scene.storage.freeFiles();
+
+        parent.await(LONG);
+        assertThat(parent.details().errors()).isEmpty();
+    }
+
+    @Test
+    void resultsThatAreFilesStayAndOtherFilesAreShownAsMissing() {
+        world.alice.in(scene.room).upgrade();
+        JobContent large = JobContent.of(MessageType.BYTES, new byte[1 << 20]);
+        scene.jobs(world.bob).work("child", run -> run.replyWith(large));
+        scene.work(world.bob, run -> {
+            run.joinOutcomes(List.of(run.spawn("render", JobRequest.to("child"))), Optional.empty());
+            run.step("draft", () -> "x".repeat(1 << 20));
+            run.replyWith(large);
+        });
+        String id = finish(JOB.content(large));
+        scene.trim();
+        world.time.pass(MOMENT);
+        scene.trim(); // this checkpoint lists the last segment
+        scene.storage.freeFiles();
+
+        JobQueue later = newcomer();
+        JobHandle job = later.find(id).orElseThrow();
+        String child = job.details().children().get(0).id();
+        assertThat(job.await(LONG).bytes()).hasSize(1 << 20);
+        assertThat(later.find(child).orElseThrow().await(LONG).bytes()).hasSize(1 << 20);
+        assertThat(job.request()).isEmpty();
+        assertThat(job.stepValue("draft")).isEmpty();
+        assertThat(storyOf(later, id).events())
+                .filteredOn(event -> event.source().isMissing())
+                .map(event -> event.getClass().getSimpleName())
+                .containsExactly("Submitted", "Step");
+    }
+
+    @Test
+    void statsWarnAtAHalfIfTheArchiveFillsFasterThanItExpires() {
+        start();
+        JobQueue queue = scene.jobs(world.alice);
+        while (queue.stats().retention().archiveFullness() < 0.5) {
+            assertThat(queue.stats().retention().warnings()).isEmpty();
+            finishLarge();
+        }
+        assertThat(queue.stats().retention().warnings()).anyMatch(warning -> warning.contains("room resize"));
+
+        world.time.pass(MAX_AGE.multipliedBy(3).dividedBy(4));
+        assertThat(queue.stats().retention().archiveFullness()).isGreaterThanOrEqualTo(0.5);
+        assertThat(queue.stats().retention().warnings()).isEmpty();
+    }
+
+    @Test
     void lostFrameBecomesAGapAndBlocksNoCheckpoint() {
         start();
         String first = finish(JOB);

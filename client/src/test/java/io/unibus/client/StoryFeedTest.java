@@ -12,6 +12,7 @@ import io.unibus.client.internal.inspect.StoryFeed;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.MalformedException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -115,6 +116,143 @@ final class StoryFeedTest {
                 .isEqualTo(after(behind.cursors.get(0)))
                 .isEqualTo(caughtUp().seen)
                 .containsExactly("kept");
+    }
+
+    /** Starts a worker of an upgraded queue that fails the jobs with the text "bad". */
+    private void startWithArchive() {
+        world.alice.in(scene.room).upgrade();
+        scene.work(world.bob, run -> {
+            if (run.text().equals("bad")) {
+                throw JobFailureException.permanent("down", "try later");
+            }
+        });
+    }
+
+    private JobHandle fail() {
+        JobHandle job = scene.submit(JOB.key("bad").text("bad"));
+        QueueScene.assertFails("down", job);
+        return job;
+    }
+
+    @Test
+    void archiveGivesWhatTheTrimmedLogGaveAndGoesOnAfterEachCursor() {
+        startWithArchive();
+        scene.jobs(world.bob).work("parent", run -> {
+            run.joinOutcomes(List.of(run.spawn("child", JobRequest.to("child"))), Optional.empty());
+            run.sleep("long", Duration.ofMinutes(6));
+        });
+        scene.jobs(world.bob).work("child", run -> {
+            throw JobFailureException.permanent("declined", "The card has expired.");
+        });
+        Follower live = caughtUp();
+        Follower behind = caughtUp();
+        JobHandle parent = scene.submit(JobRequest.to("parent").key("parent"));
+        world.time.pass(MOMENT);
+        finish("a", "b", "c");
+        fail();
+        scene.submit(JobRequest.to("other").key("cancelled")).cancel();
+        live.read();
+        scene.trim();
+        finish("d");
+        parent.await(LONG);
+        live.read();
+        scene.trim();
+        finish("in the log");
+
+        assertThat(live.read()).hasSize(9).doesNotContain("TRIMMED");
+        assertThat(behind.read()).isEqualTo(live.seen).isEqualTo(caughtUp().seen);
+        assertThat(behind.stories).allMatch(story -> story.missing() == 0);
+        for (int i = 0; i < 9; i++) {
+            assertThat(after(live.cursors.get(i)))
+                    .isEqualTo(after(behind.cursors.get(i)))
+                    .isEqualTo(live.seen.subList(i + 1, 9));
+        }
+    }
+
+    @Test
+    void jobsThatTheQueueHasDroppedUnreadAreAGap() {
+        startWithArchive();
+        String first = caughtUp().feed.cursor();
+        finish("expired");
+        String second = caughtUp().feed.cursor();
+        world.time.pass(QueueScene.MAX_AGE.multipliedBy(3).dividedBy(2));
+        finish("kept");
+        scene.trim();
+        assertThat(after(first)).containsExactly("TRIMMED", "kept");
+        assertThat(after(second)).isEqualTo(caughtUp().seen).containsExactly("kept");
+
+        String third = caughtUp().feed.cursor();
+        fail().forget();
+        scene.trim();
+        assertThat(after(third)).containsExactly("TRIMMED");
+    }
+
+    @Test
+    void expiredJobIsAGapAlthoughItsFileStays() {
+        startWithArchive();
+        String cursor = caughtUp().feed.cursor();
+        finish("expired");
+        world.time.pass(Duration.ofMinutes(4));
+        finish("kept");
+        world.time.pass(QueueScene.MAX_AGE.minusMinutes(3));
+        scene.trim();
+
+        assertThat(after(cursor)).containsExactly("TRIMMED", "kept");
+        assertThat(caughtUp().seen).containsExactly("kept");
+    }
+
+    @Test
+    void jobsThatFoundNoSpaceAreAGap() {
+        startWithArchive();
+        Follower behind = caughtUp();
+        scene.storage.files.maxBytes = 0;
+        finish("lost");
+        scene.trim();
+        finish("kept");
+
+        assertThat(behind.read()).containsExactly("TRIMMED", "kept");
+    }
+
+    @Test
+    void deletedFileOfTheArchiveIsAGap() {
+        startWithArchive();
+        Follower behind = caughtUp();
+        finish("lost");
+        fail();
+        scene.trim();
+        scene.storage.files.retain(List.of());
+
+        assertThat(behind.read()).containsExactly("DAMAGED", "bad");
+    }
+
+    @Test
+    void cursorOfTheFirstRulesGoesOnInTheArchive() {
+        scene.work(world.bob, Duration.ZERO);
+        finish("read");
+        String cursor = caughtUp().feed.cursor();
+        finish("before");
+        world.alice.in(scene.room).upgrade();
+        finish("after");
+        scene.trim();
+
+        assertThat(after(cursor)).containsExactly("before", "after");
+    }
+
+    @Test
+    void restoreIsReportedAlthoughTheNewLogIsTrimmedBeyondTheCursor() {
+        startWithArchive();
+        finish("saved");
+        scene.storage.copy();
+        finish("undone");
+        finish("undone too");
+        String cursor = caughtUp().feed.cursor();
+        world.node.bus().restart();
+        scene.storage.restore();
+        world.time.pass(Duration.ofMinutes(2));
+        List.of("x", "y", "z").forEach(this::finish);
+        scene.trim();
+
+        assertThat(after(cursor)).containsExactly("RESTORED", "saved", "x", "y", "z");
     }
 
     @Test

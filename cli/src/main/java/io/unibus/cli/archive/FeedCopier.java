@@ -100,8 +100,8 @@ public final class FeedCopier implements StoryFeed.Listener {
         sink.skipped(gap, cursor);
         String cause = switch (gap.reason()) {
             case TRIMMED ->
-                "the log was trimmed before it was read. Find those jobs with `unibus job list --since --until`, and keep this command running with --follow";
-            case DAMAGED -> "the log has lost records. See `unibus check`";
+                "the queue dropped them before they were read. Run this command more often or with --follow, and see what `unibus job stats` advises";
+            case DAMAGED -> "a part of the log or the archive is damaged or was deleted. See `unibus check`";
             case DISPUTED ->
                 "a member contradicts the queue's checkpoint, which may hide later jobs too. Look for a false checkpoint in the logs of the workers";
             case RESTORED -> "the queue was restored from a backup. Its log is read anew, so jobs may be repeated";

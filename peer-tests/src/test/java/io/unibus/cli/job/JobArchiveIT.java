@@ -1,8 +1,10 @@
 package io.unibus.cli.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.cli.call.ServiceScene;
+import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
@@ -108,12 +110,30 @@ final class JobArchiveIT {
 
         follower.destroyForcibly().waitFor();
         for (int round = 0; round < ROUNDS / 2; round++) {
-            finish(Collections.nCopies(JOBS_PER_ROUND, JobRequest.to("pay")));
+            ids.addAll(finish(Collections.nCopies(JOBS_PER_ROUND, JobRequest.to("pay"))));
         }
+        succeed("job list queue", "--archive", file.toString());
+        assertThat(archived().stream().sorted()).isEqualTo(ids.stream().sorted().toList());
+    }
+
+    @Test
+    void gapIsALineAndTheExitCode1() {
+        jobs.work("pay", job -> job.step("draft", () -> "x".repeat(500_000)));
+        succeed("job list queue", "--archive", file.toString());
+        jobs.work("bad", job -> {
+            throw JobFailureException.permanent("down", "try later");
+        });
+        JobHandle failed = jobs.submit(JobRequest.to("bad"));
+        assertThatThrownBy(() -> failed.await(HangLimit.DURATION)).hasMessageContaining("try later");
+        failed.forget();
+        for (int i = 0; i < 20; i++) {
+            finish(List.of(JobRequest.to("pay")));
+        }
+
         assertThat(scene.run("bob", "job list queue", "--archive", file.toString())
                         .exitCode())
                 .isEqualTo(1);
-        assertThat(lines().get(ids.size())).startsWith("{\"gap\":\"trimmed\"");
+        assertThat(lines()).hasSize(21).first().asString().startsWith("{\"gap\":\"trimmed\"");
     }
 
     private Process follow() throws IOException {

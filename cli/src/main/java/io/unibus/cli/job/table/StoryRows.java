@@ -112,7 +112,7 @@ public final class StoryRows {
         table.row(source.time().map(JobCells::time).orElse("-"), kind, text);
         source.value().filter(value -> value.size() > 0).ifPresent(value -> addValue(event, value));
         if (source.isMissing()) {
-            below("(no longer in the log)");
+            below("(the queue no longer has this)");
         }
     }
 

@@ -26,7 +26,7 @@ public interface JobStories {
     /**
      * Returns a feed of the jobs that end in one of these phases.
      *
-     * @param cursor from an earlier feed; without one, it begins where the log does
+     * @param cursor from an earlier feed; without one, it begins with the oldest job that the queue has
      * @throws io.unibus.protocol.MalformedException when the cursor is none of this queue
      */
     StoryFeed feed(Set<JobPhase> phases, Optional<String> service, Optional<String> cursor);

@@ -30,7 +30,7 @@ public interface StoryFeed {
         AT_END
     }
 
-    /** Reads one page of the log. It may be repeated after a failed request. */
+    /** Reads one page of the log or the archive. It may be repeated after a failed request. */
     Progress read(Listener listener);
 
     /** Returns the place up to which the log was read. */

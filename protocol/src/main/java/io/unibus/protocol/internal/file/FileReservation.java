@@ -75,14 +75,15 @@ public record FileReservation(long size, int chunks, Optional<Duration> keep) {
         return detail.contains(NEVER_FITS);
     }
 
-    /** Returns the bytes by which a file would exceed a limit, as the detail of a node's refusal states them. */
+    /** Returns the bytes by which a file would exceed a limit, or else a new job's share of it, as a node's refusal states them. */
     public static OptionalLong lackingBytesIn(String detail) {
         Matcher numbers = NUMBERS.matcher(detail);
-        return numbers.find()
-                ? OptionalLong.of(Long.parseLong(numbers.group(2))
-                        + Long.parseLong(numbers.group(3))
-                        - Long.parseLong(numbers.group(1)))
-                : OptionalLong.empty();
+        if (!numbers.find()) {
+            return OptionalLong.empty();
+        }
+        long limit = Long.parseLong(numbers.group(1));
+        long needed = Long.parseLong(numbers.group(2)) + Long.parseLong(numbers.group(3));
+        return OptionalLong.of(needed - (needed > limit ? limit : limit / 4 * 3));
     }
 
     /** Returns the bytes that other files take of a limit, as the detail of a node's refusal states them. */

@@ -7,17 +7,19 @@ import java.nio.ByteBuffer;
 /**
  * The entry of one block in a file's head.
  *
+ * @param firstPosition of the first frame that has ended one of its jobs
  * @param clues ascending, and not copied
  */
 @SuppressWarnings("ArrayRecordComponent")
-record BlockHead(long firstEnd, long lastEnd, int rawBytes, int packedBytes, int[] clues) {
+record BlockHead(
+        long firstEnd, long lastEnd, long firstPosition, long lastPosition, int rawBytes, int packedBytes, int[] clues) {
     /** More than the largest job needs with its records. */
     static final int MAX_BYTES = 128 << 20;
 
     static final int CLUE_BYTES = 3;
 
     static BlockHead read(BinaryInput in) {
-        return new BlockHead(in.time(), in.time(), in.count(MAX_BYTES), in.count(MAX_BYTES), cluesIn(in.bytes()));
+        return new BlockHead(in.time(), in.time(), in.number(), in.number(), in.count(MAX_BYTES), in.count(MAX_BYTES), cluesIn(in.bytes()));
     }
 
     private static int[] cluesIn(byte[] bytes) {
@@ -35,6 +37,8 @@ record BlockHead(long firstEnd, long lastEnd, int rawBytes, int packedBytes, int
         }
         out.number(firstEnd)
                 .number(lastEnd)
+                .number(firstPosition)
+                .number(lastPosition)
                 .number(rawBytes)
                 .number(packedBytes)
                 .bytes(bytes.array());

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.archive;
 
+import io.unibus.client.internal.queue.ledger.LedgerJob;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,14 +23,16 @@ final class BlockPacker {
     private final ByteArrayOutputStream raw = new ByteArrayOutputStream();
     private IntStream.Builder clues = IntStream.builder();
     private LongSummaryStatistics ends = new LongSummaryStatistics();
+    private LongSummaryStatistics positions = new LongSummaryStatistics();
     private long packedBytes;
 
     /** @param traits passes on the clues of the entry, apart from that of its id */
-    void add(BlockEntry entry, long ended, Consumer<IntConsumer> traits) {
+    void add(BlockEntry entry, LedgerJob job, Consumer<IntConsumer> traits) {
         raw.writeBytes(entry.encode());
         clues.add(Clues.of(entry.id()));
         traits.accept(clues);
-        ends.accept(ended);
+        ends.accept(job.ended());
+        positions.accept(job.endPosition());
         if (raw.size() >= BLOCK_BYTES) {
             endBlock();
         }
@@ -40,6 +43,8 @@ final class BlockPacker {
         BlockHead head = new BlockHead(
                 ends.getMin(),
                 ends.getMax(),
+                positions.getMin(),
+                positions.getMax(),
                 raw.size(),
                 packed.length,
                 clues.build().sorted().distinct().toArray());
@@ -48,6 +53,7 @@ final class BlockPacker {
         raw.reset();
         clues = IntStream.builder();
         ends = new LongSummaryStatistics();
+        positions = new LongSummaryStatistics();
     }
 
     private byte[] deflated() {

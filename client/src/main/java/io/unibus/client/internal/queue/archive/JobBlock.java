@@ -53,6 +53,14 @@ public final class JobBlock {
         return head.lastEnd();
     }
 
+    public long firstPosition() {
+        return head.firstPosition();
+    }
+
+    public long lastPosition() {
+        return head.lastPosition();
+    }
+
     /** Returns about the memory that it takes with its bytes. */
     public long weight() {
         return head.weight() + head.packedBytes();

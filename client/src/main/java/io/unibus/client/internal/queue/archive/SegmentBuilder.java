@@ -31,11 +31,11 @@ public final class SegmentBuilder {
         }
         jobs.add(
                 new BlockEntry(job.id(), LeftJobCodec.encode(job), small.toBytes()),
-                job.ended(),
+                job,
                 clues -> Clues.traitsOf(job, clues));
         byte[] largeBytes = large.toBytes();
         if (largeBytes.length > 0) {
-            values.add(new BlockEntry(job.id(), new byte[0], largeBytes), job.ended(), none -> {});
+            values.add(new BlockEntry(job.id(), new byte[0], largeBytes), job, none -> {});
         }
     }
 

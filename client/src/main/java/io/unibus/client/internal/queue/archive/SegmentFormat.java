@@ -45,7 +45,8 @@ public final class SegmentFormat {
                         .mapToLong(block -> block.head().firstEnd())
                         .min()
                         .orElseThrow(),
-                blocks.stream().mapToLong(JobBlock::lastEnd).max().orElseThrow());
+                blocks.stream().mapToLong(JobBlock::lastEnd).max().orElseThrow(),
+                blocks.stream().mapToLong(JobBlock::lastPosition).max().orElseThrow());
     }
 
     /**

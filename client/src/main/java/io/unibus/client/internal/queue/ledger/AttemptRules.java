@@ -73,6 +73,9 @@ final class AttemptRules {
         holder.drop(job);
         if (record instanceof QueueRecord.Done done) {
             finish(job, new RecordRef(id, state.position, done.result().file()));
+            if (state.hasSecondRules && job.origin().isPresent() && done.result().file().isPresent()) {
+                state.archive.keepResult(done.result(), holder.id().sender(), now, state.position);
+            }
         } else if (job.isCancelling) {
             cancel(job);
         } else if (record instanceof QueueRecord.Undone undone) {
@@ -247,6 +250,7 @@ final class AttemptRules {
         job.status = status;
         job.code = code;
         job.ended = now;
+        job.endPosition = state.position;
         job.isCancelling = false;
         ended.add(job);
         flows.report(job);

@@ -4,10 +4,13 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.record.ArchiveFile;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,11 +34,18 @@ public final class LedgerArchive {
     private final QueueSpace space;
     private final List<Segment> jobs = new ArrayList<>();
     private final List<Segment> values = new ArrayList<>();
+
+    /** The results of children that are files of their own. They count as values. */
+    private final List<Segment> results = new ArrayList<>();
+
+    private final List<List<Segment>> lists = List.of(jobs, values, results);
     private long through;
 
     /** The position of the last frame in which a job has left, or may have. */
     private long lastLeft;
 
+    private long goneThrough;
+    private long forgottenThrough;
     private long jobsLostUntil;
     private long valuesLostUntil;
     private boolean lacksSpace;
@@ -46,6 +56,22 @@ public final class LedgerArchive {
 
     void noteLeft(long position) {
         lastLeft = position;
+    }
+
+    /** Notes that neither the ledger nor the archive tells of a failure at a position any more. */
+    void noteForgotten(long position) {
+        forgottenThrough = Math.max(forgottenThrough, position);
+    }
+
+    /** Keeps the file of a child's result beyond the end of its parent, unless even the loss of all values would make no space for it. */
+    void keepResult(QueueContent result, Endpoint worker, long now, long position) {
+        long ofJobs = jobs.stream().mapToLong(listed -> listed.file().charge()).sum();
+        ArchiveFile.ofResult(result, now, position)
+                .filter(file -> ofJobs + file.charge() <= budget())
+                .ifPresentOrElse(
+                        file -> results.add(new Segment(file, worker, now)),
+                        () -> valuesLostUntil = Math.max(valuesLostUntil, now));
+        dropBeyond(budget(), now);
     }
 
     /** Passes the frames up to a cut if no job has left in them, so that they need no record. */
@@ -62,6 +88,7 @@ public final class LedgerArchive {
         record.jobs().ifPresent(file -> add(jobs, new Segment(file, author, now), record.absorbed()));
         record.values().ifPresent(file -> add(values, new Segment(file, author, now), record.absorbed()));
         jobsLostUntil = Math.max(jobsLostUntil, Math.min(now, record.jobsLostUntil()));
+        goneThrough = Math.max(goneThrough, record.jobsLostUntil() > 0 ? through : 0);
         valuesLostUntil = Math.max(valuesLostUntil, Math.min(now, record.valuesLostUntil()));
         lacksSpace = record.lacksSpace();
         dropBeyond(budget(), now);
@@ -87,28 +114,38 @@ public final class LedgerArchive {
 
     private void dropBeyond(long bytes, long now) {
         for (long left = charge(); left > bytes || count() > MAX_SEGMENTS; ) {
-            boolean isOfValues = !values.isEmpty();
-            ArchiveFile oldest = (isOfValues ? values : jobs).remove(0).file();
+            Optional<List<Segment>> ofValues = Stream.of(values, results)
+                    .filter(list -> !list.isEmpty())
+                    .min(Comparator.comparingLong(list -> list.get(0).file().lastPosition()));
+            ArchiveFile oldest = ofValues.orElse(jobs).remove(0).file();
             left -= oldest.charge();
-            if (isOfValues) {
+            if (ofValues.isPresent()) {
                 valuesLostUntil = Math.max(valuesLostUntil, Math.min(now, oldest.lastEnd()));
             } else {
                 jobsLostUntil = Math.max(jobsLostUntil, Math.min(now, oldest.lastEnd()));
+                goneThrough = Math.max(goneThrough, oldest.lastPosition());
             }
         }
     }
 
     void dropEndedBy(long time) {
-        List.of(jobs, values).forEach(list -> list.removeIf(old -> old.file().lastEnd() <= time));
+        Predicate<Segment> isOld = listed -> listed.file().lastEnd() <= time;
+        goneThrough = jobs.stream()
+                .filter(isOld)
+                .mapToLong(old -> old.file().lastPosition())
+                .reduce(goneThrough, Math::max);
+        lists.forEach(list -> list.removeIf(isOld));
     }
 
     void write(BinaryOutput out, Consumer<Endpoint> authors) {
         out.number(through)
                 .number(lastLeft)
+                .number(goneThrough)
+                .number(forgottenThrough)
                 .number(jobsLostUntil)
                 .number(valuesLostUntil)
                 .flag(lacksSpace);
-        for (List<Segment> segments : List.of(jobs, values)) {
+        for (List<Segment> segments : lists) {
             out.list(segments, segment -> {
                 segment.file().write(out);
                 authors.accept(segment.author());
@@ -120,10 +157,12 @@ public final class LedgerArchive {
     void read(BinaryInput in, Supplier<Endpoint> authors, long position) {
         through = in.number();
         lastLeft = in.number();
+        goneThrough = in.number();
+        forgottenThrough = in.number();
         jobsLostUntil = in.time();
         valuesLostUntil = in.time();
         lacksSpace = in.flag();
-        for (List<Segment> segments : List.of(jobs, values)) {
+        for (List<Segment> segments : lists) {
             for (int left = in.count(MAX_SEGMENTS - count()); left > 0; left--) {
                 segments.add(new Segment(ArchiveFile.read(in), authors.get(), in.time()));
             }
@@ -134,7 +173,7 @@ public final class LedgerArchive {
     }
 
     private int count() {
-        return jobs.size() + values.size();
+        return jobs.size() + values.size() + results.size();
     }
 
     private long budget() {
@@ -156,8 +195,12 @@ public final class LedgerArchive {
         return List.copyOf(values);
     }
 
+    public Stream<Segment> segments() {
+        return lists.stream().flatMap(List::stream);
+    }
+
     public Stream<ArchiveFile> files() {
-        return Stream.concat(jobs.stream(), values.stream()).map(Segment::file);
+        return segments().map(Segment::file);
     }
 
     /** Returns what its files count against the budget. */
@@ -168,6 +211,16 @@ public final class LedgerArchive {
     /** Returns the used share of the budget, or of the number of files if that is greater. */
     public double fullness() {
         return Math.max((double) charge() / budget(), (double) count() / MAX_SEGMENTS);
+    }
+
+    /** Returns the last position that may have ended a job which the archive has dropped, also by its age, or has never got. */
+    public long goneThrough() {
+        return goneThrough;
+    }
+
+    /** Returns the last position at which a job may have failed that the ledger has dropped, or whose position it does not know. */
+    public long forgottenThrough() {
+        return forgottenThrough;
     }
 
     public long jobsLostUntil() {

@@ -86,6 +86,13 @@ public final class LedgerJob {
     Optional<WriterId> worker = Optional.empty();
     String progress = "";
     long ended;
+
+    /** The position of the frame of its latest end; 0 if it had failed when the second rules began. */
+    long endPosition;
+
+    /** The number of jobs that this frame has ended after it. */
+    int laterEnds;
+
     String code = "";
     Optional<RecordRef> result = Optional.empty();
 
@@ -133,6 +140,14 @@ public final class LedgerJob {
         due = time;
         isReady = time == 0;
         isAsleep = false;
+    }
+
+    public long endPosition() {
+        return endPosition;
+    }
+
+    public int laterEnds() {
+        return laterEnds;
     }
 
     /** Returns its weight without its steps, errors and flow. */

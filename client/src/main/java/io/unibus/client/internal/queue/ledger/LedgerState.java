@@ -13,9 +13,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -49,7 +49,8 @@ public final class LedgerState {
     final Map<BinaryId, DoneJob> done = new LinkedHashMap<>();
 
     /** The done jobs that are remembered only for their files, oldest first. */
-    private final Set<DoneJob> doneWithoutKey = new LinkedHashSet<>();
+    private final Set<DoneJob> doneWithoutKey = new TreeSet<>(
+            Comparator.comparingLong(DoneJob::position).thenComparing(job -> job.id().toString()));
 
     /** The ids of jobs by the ids of their keys. */
     final Map<BinaryId, BinaryId> keys = new HashMap<>();
@@ -157,9 +158,19 @@ public final class LedgerState {
             if (oldest.isEmpty()) {
                 return false;
             }
-            drop(oldest.get());
+            dropKeyOf(oldest.get());
         }
         return true;
+    }
+
+    /** Keeps the job in its place if its result is a file. */
+    private void dropKeyOf(DoneJob job) {
+        if (job.file().isEmpty()) {
+            drop(job);
+        } else {
+            job.key().ifPresent(keys::remove);
+            add(new DoneJob(job.id(), Optional.empty(), job.file(), job.position(), job.ended()));
+        }
     }
 
     /** Returns whether a done job is too young to give up its key for another. */
@@ -234,6 +245,8 @@ public final class LedgerState {
         if (isArchived) {
             left.add(job);
             archive.noteLeft(hasSecondRules ? position : 0);
+        } else if (hasSecondRules) {
+            archive.noteForgotten(job.endPosition);
         }
         jobs.remove(job.id());
         job.key().ifPresent(keys::remove);
@@ -266,8 +279,7 @@ public final class LedgerState {
 
     void drop(DoneJob job) {
         done.remove(job.id());
-        doneWithoutKey.remove(job);
-        job.key().ifPresent(keys::remove);
+        job.key().ifPresentOrElse(keys::remove, () -> doneWithoutKey.remove(job));
     }
 
     /** Returns the ids of the stored files that it needs, ascending. */

@@ -30,6 +30,8 @@ public final class LeftJobCodec {
                         origin -> out.id(origin.parent()).text(origin.name()).number(origin.token()))
                 .number(STATUS_CODES.indexOf(job.status))
                 .number(job.ended)
+                .number(job.endPosition)
+                .number(job.laterEnds)
                 .text(job.code)
                 .number(job.attempts)
                 .number(job.maxAttempts)
@@ -103,6 +105,8 @@ public final class LeftJobCodec {
     private static void readEnd(LedgerJob job, BinaryInput in) {
         job.status = STATUS_CODES.get(in.count(STATUS_CODES.size() - 1));
         job.ended = in.time();
+        job.endPosition = in.number();
+        job.laterEnds = in.count();
         job.code = code(in);
         job.attempts = in.count();
         job.maxAttempts = in.count();

@@ -122,6 +122,7 @@ public final class QueueLedger {
         }
         BatchRules rules = new BatchRules(state, counted, members, charge);
         List<RecordVerdict> verdicts = rules.apply();
+        number(rules.ended());
         List<LedgerJob> left = takeLeft();
         Optional<LedgerSnapshot> cut = cutIfDue(frame, rules.hasSwept());
         assert invariants.holdAfterBatch(cut.isPresent()) : invariants.report();
@@ -131,10 +132,30 @@ public final class QueueLedger {
     private void adopt(long link) {
         if (!state.hasSecondRules && members.hasSecondRules(link)) {
             state.archive.noteLeft(state.position - 1); // so the first segment saves what the log still has
+            forgetEarlierEnds();
         }
         state.link = link;
         state.hasSecondRules = members.hasSecondRules(link);
         members.resizedLimits(link).ifPresent(state::resize);
+    }
+
+    /** Forgets where jobs have failed under the first rules, since their checkpoints lack that. */
+    private void forgetEarlierEnds() {
+        for (LedgerJob job : state.jobs.values()) {
+            job.endPosition = 0;
+            job.laterEnds = 0;
+        }
+        if (state.services.values().stream().anyMatch(service -> service.failedTotal > 0)) {
+            state.archive.noteForgotten(state.position - 1);
+        }
+    }
+
+    private static void number(List<LedgerJob> ended) {
+        List<LedgerJob> ends =
+                ended.stream().distinct().filter(job -> !job.isOpen()).toList();
+        for (int i = 0; i < ends.size(); i++) {
+            ends.get(i).laterEnds = ends.size() - 1 - i;
+        }
     }
 
     private List<LedgerJob> takeLeft() {

@@ -231,6 +231,10 @@ final class StateDecoder {
                     in.count(),
                     in.count());
         }
+        if (!job.isOpen()) {
+            job.endPosition = in.number();
+            job.laterEnds = in.count();
+        }
     }
 
     private void flow(LedgerJob job) {

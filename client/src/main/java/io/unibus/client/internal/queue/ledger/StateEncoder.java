@@ -168,6 +168,9 @@ final class StateEncoder {
         if (job.undo.hasBegun()) {
             out.text(job.undo.cause()).number(job.undo.attempts()).number(job.undo.maxAttempts());
         }
+        if (!job.isOpen()) {
+            out.number(job.endPosition).number(job.laterEnds);
+        }
     }
 
     private void child(LedgerChild child) {

@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Reads the records of archived jobs, and lets the archive give way to the files of open jobs. Thread-safe. */
 public final class QueueArchive {
@@ -55,10 +54,18 @@ public final class QueueArchive {
         return segments;
     }
 
-    /** Returns a record of a job that has left the ledger, if the archive has it. It may wait for a node. */
+    /** Returns a record of a job that has left the ledger, if the archive has it and its file is not gone. It may wait for a node. */
     public Optional<FrameCache.SignedRecord> recordOf(LedgerJob job, RecordRef wanted) {
         return copiesOf(job, List.of(wanted))
-                .flatMap(copies -> Optional.ofNullable(copies.records().get(wanted.id())));
+                .flatMap(copies -> Optional.ofNullable(copies.records().get(wanted.id())))
+                .filter(copy -> !isGone(wanted));
+    }
+
+    /** Returns whether a record names a file that the nodes no longer have. It may wait for a node. */
+    public boolean isGone(RecordRef record) {
+        return record.file()
+                .filter(file -> host.files().describe(file.toString()).isEmpty())
+                .isPresent();
     }
 
     /** Returns those of some records that the archive has; empty if it lacks the job. It may wait for a node. */
@@ -136,7 +143,7 @@ public final class QueueArchive {
             }
             long lacking = FileReservation.lackingBytesIn(refusal.detail()).orElse(0);
             LedgerArchive archive = live.state().archive();
-            long counted = Stream.concat(archive.jobs().stream(), archive.values().stream())
+            long counted = archive.segments()
                     .filter(segment -> !refusal.hasCode("user-limit")
                             || segment.author().equals(writer.id().sender()))
                     .mapToLong(segment -> segment.file().charge())

@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.search;
 import io.unibus.client.internal.queue.ledger.LedgerArchive;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.QueueHost;
+import io.unibus.client.internal.queue.record.ArchiveFile;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.job.QueueStats;
 import io.unibus.protocol.Subject;
@@ -65,11 +66,20 @@ public record QueueRetention(
                             + host.epochs().sealingState().subject()
                             + " --all` shows, or let the operator raise --file-max-bytes or --user-max-file-bytes of `unibus node`.");
         }
-        return archive.fullness() < NEARLY_FULL
+        return !isRunningShort(host, archive)
                 ? Optional.empty()
                 : Optional.of("The archive of ended jobs is " + percentOf(archive.fullness())
                         + " full, and at its limit drops the oldest values and jobs before their age: "
                         + host.growthAdvice() + ".");
+    }
+
+    /** Warns from a half on if the archive would be full at its present rate before its oldest jobs expire. */
+    private static boolean isRunningShort(QueueHost host, LedgerArchive archive) {
+        long now = host.runtime().millis();
+        long span = now - archive.files().mapToLong(ArchiveFile::firstEnd).min().orElse(now);
+        double fullness = archive.fullness();
+        return fullness >= NEARLY_FULL
+                || (fullness >= 0.5 && span < fullness * host.policy().maxAge().toMillis());
     }
 
     private static Optional<String> warningOfKeys(QueueHost host, LedgerState state, double fullness) {

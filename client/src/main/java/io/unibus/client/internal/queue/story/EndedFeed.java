@@ -8,6 +8,8 @@ import io.unibus.client.internal.inspect.StoryFeed;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.log.CachedBatches;
+import io.unibus.client.internal.queue.log.EndedJobs;
+import io.unibus.client.internal.queue.log.LogReplay;
 import io.unibus.client.internal.queue.log.QueueCheckpoints;
 import io.unibus.client.internal.queue.log.QueueFrameOpener;
 import io.unibus.client.internal.queue.log.QueueHost;
@@ -25,14 +27,19 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Follows the ends of jobs with a ledger of its own, which skips no frame and waits for its listener. The archive has the records that a
- * node drops when a long job ends.
+ * Follows the ends of jobs with a ledger of its own, which skips no frame and waits for its listener. Where the log no longer has them,
+ * it reads the archive.
  */
 final class EndedFeed implements StoryFeed {
     private static final int KEPT_BYTES = 12 << 20;
 
     /** The answers in a row with a shorter log after which it counts as restored, and not the node as late. */
     private static final int MAX_LATE_ANSWERS = 50;
+
+    /** The times that it asks again for a segment which is being saved, before it reports a gap. */
+    private static final int MAX_WAITS = 20;
+
+    private static final int ARCHIVED_PER_PAGE = 1_000;
 
     /** A ledger, and all that is void with it. */
     private final class Replay {
@@ -43,12 +50,18 @@ final class EndedFeed implements StoryFeed {
         /** The jobs of the last frame that the listener has yet to get. */
         final ArrayDeque<LedgerJob> untold = new ArrayDeque<>();
 
+        /** The ends up to its checkpoint, while the cursor is before that. */
+        Optional<ArchivedEnds> earlier;
+
         /** True if it began at a checkpoint, and no dispute was reported yet. */
         boolean mayBeDisputed;
 
         Replay(QueueLedger ledger) {
             this.ledger = ledger;
             this.mayBeDisputed = ledger.state().position() > 0;
+            this.earlier = Optional.of(ledger.state())
+                    .filter(state -> state.position() > cursor.toldThrough())
+                    .map(state -> ArchivedEnds.between(log, cursor, state));
         }
 
         void keep(StoredFrame frame, QueueBatch batch) {
@@ -64,31 +77,38 @@ final class EndedFeed implements StoryFeed {
     private final QueueHost host;
     private final QueueFrameOpener frames;
     private final QueueCheckpoints checkpoints;
+    private final LogReplay past;
     private final Function<LedgerJob, Optional<JobDetails>> wanted;
 
     private FeedCursor cursor;
     private Optional<Replay> current = Optional.empty();
 
-    /** True while nothing was read, so that a trimmed log is no gap. */
+    /** True while nothing was read, so that an earlier loss is no gap. */
     private boolean isNew;
 
     /** True once a batch has contradicted the ledger, which may have begun at a false checkpoint. */
     private boolean beginsAtOldest;
 
+    /** The position up to which the listener knows that ends may be missing. */
+    private long toldLoss;
+
     private long lostPosition;
     private int lateAnswers;
+    private int waits;
 
     /** @param wanted gives the details of those jobs that the listener gets */
     EndedFeed(
             QueueLog log,
             QueueFrameOpener frames,
             QueueCheckpoints checkpoints,
+            LogReplay past,
             Function<LedgerJob, Optional<JobDetails>> wanted,
             Optional<FeedCursor> after) {
         this.log = log;
         this.host = log.host();
         this.frames = frames;
         this.checkpoints = checkpoints;
+        this.past = past;
         this.wanted = wanted;
         this.cursor =
                 after.orElseGet(() -> FeedCursor.atCut(0, log.host().runtime().instant()));
@@ -109,14 +129,23 @@ final class EndedFeed implements StoryFeed {
             return lateAnswers++ < MAX_LATE_ANSWERS ? StoryFeed.Progress.STALLED : restored(listener);
         }
         lateAnswers = 0;
-        Replay replay = current.orElseGet(() -> new Replay(begin(range.beginning(), listener)));
+        Replay replay = current.orElseGet(() -> begin(range.beginning()));
+        if (current.isEmpty()
+                && replay.earlier.filter(ArchivedEnds::isBeingSaved).isPresent()
+                && waits++ < MAX_WAITS) {
+            return StoryFeed.Progress.STALLED;
+        }
+        waits = 0;
         current = Optional.of(replay);
+        if (replay.earlier.isPresent()) {
+            return readArchive(replay, replay.earlier.get(), listener);
+        }
         isNew = false;
         return replay.position() >= range.last() ? StoryFeed.Progress.AT_END : readPage(replay, listener);
     }
 
-    /** Returns a ledger from which the cursor can be reached, or else moves the cursor to the next one. */
-    private QueueLedger begin(long beginning, StoryFeed.Listener listener) {
+    /** Begins at a checkpoint from which the log reaches the cursor, or else at the next one. */
+    private Replay begin(long beginning) {
         long earliest = Math.max(beginning, lostPosition);
         List<StoredCheckpoint> before = new ArrayList<>();
         List<StoredCheckpoint> after = new ArrayList<>();
@@ -130,29 +159,41 @@ final class EndedFeed implements StoryFeed {
         } else if (earliest == 0) {
             before.clear();
         }
-        return checkpoints
+        return new Replay(checkpoints
                 .firstThatOpens(before)
-                .orElseGet(() -> earliest == 0 ? checkpoints.emptyLedger() : skipTo(after, listener));
+                .or(() -> earliest == 0 ? Optional.of(checkpoints.emptyLedger()) : checkpoints.firstThatOpens(after))
+                .orElseThrow(() ->
+                        new UnreachableException("no checkpoint continues the log of the queue: see `unibus check`")));
     }
 
-    private QueueLedger skipTo(List<StoredCheckpoint> later, StoryFeed.Listener listener) {
-        QueueLedger ledger = checkpoints
-                .firstThatOpens(later)
-                .orElseThrow(() ->
-                        new UnreachableException("no checkpoint continues the log of the queue: see `unibus check`"));
-        long position = ledger.state().position();
-        Instant since = cursor.time();
-        Instant until = host.pages().at(position + 1).frames().stream()
-                .findFirst()
-                .map(StoredFrame::storedAt)
-                .orElseGet(host.runtime()::instant);
-        StoryFeed.GapReason reason =
-                lostPosition > cursor.toldThrough() ? StoryFeed.GapReason.DAMAGED : StoryFeed.GapReason.TRIMMED;
-        cursor = FeedCursor.atCut(position, until);
-        if (!isNew) {
-            listener.skipped(new StoryFeed.Gap(reason, since, until), cursor());
+    private StoryFeed.Progress readArchive(Replay replay, ArchivedEnds ends, StoryFeed.Listener listener) {
+        Instant until = past.timeAfter(replay.position());
+        for (int left = ARCHIVED_PER_PAGE; left > 0 && replay.earlier.isPresent(); left--) {
+            ArchivedEnds.Doubt doubt = ends.advance().orElse(null);
+            if (doubt == ArchivedEnds.Doubt.OUTDATED || doubt == ArchivedEnds.Doubt.RESTORED) {
+                return doubt == ArchivedEnds.Doubt.OUTDATED ? dropLedger() : restored(listener);
+            }
+            FeedCursor before = cursor;
+            toldLoss = isNew ? ends.lostThrough() : toldLoss;
+            isNew = false;
+            if (doubt == null && ends.next().isEmpty()) {
+                cursor = FeedCursor.atCut(replay.position(), until);
+                replay.earlier = Optional.empty();
+            }
+            if (doubt != null || ends.lostThrough() > Math.max(toldLoss, before.toldThrough())) {
+                toldLoss = ends.lostThrough();
+                boolean isDamaged = doubt != null || lostPosition > before.toldThrough();
+                StoryFeed.GapReason reason = isDamaged ? StoryFeed.GapReason.DAMAGED : StoryFeed.GapReason.TRIMMED;
+                listener.skipped(new StoryFeed.Gap(reason, before.time(), until), cursor());
+            } else if (ends.next().isPresent()) {
+                LedgerJob job = ends.next().get();
+                Optional<JobStory> story = storyOf(job, replay, !EndedJobs.hasLeft(job));
+                ends.remove(job);
+                cursor = FeedCursor.after(job);
+                story.ifPresent(told -> listener.ended(told, cursor()));
+            }
         }
-        return ledger;
+        return StoryFeed.Progress.MORE;
     }
 
     private StoryFeed.Progress restored(StoryFeed.Listener listener) {
@@ -161,6 +202,7 @@ final class EndedFeed implements StoryFeed {
         cursor = FeedCursor.atCut(0, gap.since());
         isNew = true;
         lostPosition = 0;
+        toldLoss = 0;
         listener.skipped(gap, cursor());
         return dropLedger();
     }
@@ -216,13 +258,11 @@ final class EndedFeed implements StoryFeed {
                                 host.runtime().instant()),
                         cursor());
             }
-            List<LedgerJob> ended = effect.ended().stream()
+            effect.ended().stream()
                     .distinct()
-                    .filter(job -> !job.isOpen())
-                    .toList();
-            int untold = frame.position() == cursor.position() ? Math.min(cursor.untold(), ended.size()) : ended.size();
-            replay.untold.addAll(ended.subList(ended.size() - untold, ended.size()));
-            cursor = FeedCursor.at(frame, untold);
+                    .filter(job -> !job.isOpen() && cursor.precedes(job))
+                    .forEach(replay.untold::add);
+            cursor = FeedCursor.at(frame, replay.untold.size());
             tell(replay, listener);
         }
         if (effect.cut().isPresent()) {
@@ -233,14 +273,17 @@ final class EndedFeed implements StoryFeed {
 
     private void tell(Replay replay, StoryFeed.Listener listener) {
         while (!replay.untold.isEmpty()) {
-            LedgerJob job = replay.untold.element();
-            Optional<JobStory> story = wanted.apply(job)
-                    .map(details -> JobOutline.of(replay.ledger.state(), job, details))
-                    .map(outline -> StoryBuilder.build(
-                            outline, JobRecords.fetch(log, replay.fetcher, outline, Integer.MAX_VALUE)));
+            Optional<JobStory> story = storyOf(replay.untold.element(), replay, /* isInLog= */ true);
             replay.untold.remove();
             cursor = cursor.withUntold(replay.untold.size());
             story.ifPresent(told -> listener.ended(told, cursor()));
         }
+    }
+
+    private Optional<JobStory> storyOf(LedgerJob job, Replay replay, boolean isInLog) {
+        Optional<RecordFetcher> fetcher = isInLog ? Optional.of(replay.fetcher) : Optional.empty();
+        return wanted.apply(job)
+                .map(details -> JobOutline.of(replay.ledger.state(), job, details))
+                .map(outline -> StoryBuilder.build(outline, JobRecords.fetch(log, fetcher, outline, Integer.MAX_VALUE)));
     }
 }

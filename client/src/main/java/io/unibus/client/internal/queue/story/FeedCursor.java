@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.story;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import java.time.Instant;
@@ -24,6 +25,11 @@ record FeedCursor(long position, int untold, Instant time, BinaryId digest) {
 
     static FeedCursor at(StoredFrame frame, int untold) {
         return new FeedCursor(frame.position(), untold, frame.storedAt(), BinaryId.digestOf(frame.bytes()));
+    }
+
+    /** Returns the place after a job whose frame was not read. */
+    static FeedCursor after(LedgerJob job) {
+        return new FeedCursor(job.endPosition(), job.laterEnds(), Instant.ofEpochMilli(job.ended()), BinaryId.ZERO);
     }
 
     static FeedCursor parse(String text, RoomId room) {
@@ -49,6 +55,15 @@ record FeedCursor(long position, int untold, Instant time, BinaryId digest) {
     /** Returns the last position of which no job is left. */
     long toldThrough() {
         return untold == 0 ? position : position - 1;
+    }
+
+    boolean precedes(LedgerJob job) {
+        return job.endPosition() > position || (job.endPosition() == position && job.laterEnds() < untold);
+    }
+
+    /** Returns the time after which only a restored log can have ended a job before this place. A writer's clock may be a little ahead. */
+    long latestEnd() {
+        return digest.equals(BinaryId.ZERO) ? Long.MAX_VALUE : time.plusSeconds(60).toEpochMilli();
     }
 
     boolean isContradictedBy(StoredFrame frame) {

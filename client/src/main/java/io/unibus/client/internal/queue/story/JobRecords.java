@@ -41,6 +41,7 @@ final class JobRecords {
     private static final int BEGINNING_BYTES = 1 << 10;
 
     private final QueueLog log;
+    private final boolean hasEnded;
     private final int valueBytes;
     private final Map<RecordRef, StoryEvent.Source> sources = new HashMap<>();
     private final Map<RecordRef, Long> tokens = new HashMap<>();
@@ -49,19 +50,21 @@ final class JobRecords {
     private long storyBytes;
     private Optional<Endpoint> archivedBy = Optional.empty();
 
-    private JobRecords(QueueLog log, int valueBytes) {
+    private JobRecords(QueueLog log, boolean hasEnded, int valueBytes) {
         this.log = log;
+        this.hasEnded = hasEnded;
         this.valueBytes = valueBytes;
     }
 
-    static JobRecords fetch(QueueLog log, RecordFetcher fetcher, JobOutline outline, int valueBytes) {
-        JobRecords records = new JobRecords(log, valueBytes);
+    /** @param fetcher empty if only the archive has the job's records */
+    static JobRecords fetch(QueueLog log, Optional<RecordFetcher> fetcher, JobOutline outline, int valueBytes) {
+        JobRecords records = new JobRecords(log, !outline.isOpen(), valueBytes);
         var checks = checksOf(outline);
         BiConsumer<RecordRef, FrameCache.SignedRecord> add =
                 (record, signed) -> Objects.requireNonNull(checks.get(record))
                         .apply(signed)
                         .ifPresent(content -> records.add(record, signed, content));
-        fetcher.read(checks.keySet(), add);
+        fetcher.ifPresent(ofLog -> ofLog.read(checks.keySet(), add));
         List<RecordRef> lacking =
                 checks.keySet().stream().filter(record -> !records.has(record)).toList();
         log.archive().copiesOf(outline.job(), lacking).ifPresent(copies -> {
@@ -117,7 +120,7 @@ final class JobRecords {
                         Optional.of(signed.sender()),
                         log.members().nameOf(signed.sender()),
                         valueOf(content),
-                        /* isMissing= */ false));
+                        /* isMissing= */ hasEnded && log.archive().isGone(record)));
         if (signed.record() instanceof QueueRecord.Step step) {
             tokens.put(record, step.token());
             if (content.type().value().startsWith("unibus/")) {

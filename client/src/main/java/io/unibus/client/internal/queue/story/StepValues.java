@@ -38,6 +38,7 @@ public final class StepValues {
     private static Optional<QueueContent> read(JobSnapshot seen, LedgerJob.Step step) {
         BinaryId job = seen.job().id();
         Optional<QueueContent> found = seen.await(seen.log().records().read(step.value()))
+                .filter(signed -> seen.job().isOpen() || !seen.log().archive().isGone(step.value()))
                 .or(() -> seen.log().archive().recordOf(seen.job(), step.value()))
                 .flatMap(signed -> QueueLog.valueOf(seen.job(), step.name(), signed));
         if (found.isEmpty() && JobSnapshot.find(seen.log(), job).isPresent()) {

@@ -32,7 +32,7 @@ public final class StoryReader {
     /** Fetches a story. It adds no frame to the cache, from which that would push a worker's backlog. */
     public JobStory storyOf(JobOutline outline, int valueBytes) {
         RecordFetcher fetcher = new RecordFetcher(log.host(), frames, log.records()::inMemory, (frame, batch) -> {});
-        return StoryBuilder.build(outline, JobRecords.fetch(log, fetcher, outline, valueBytes));
+        return StoryBuilder.build(outline, JobRecords.fetch(log, Optional.of(fetcher), outline, valueBytes));
     }
 
     /** @param wanted gives the details of those jobs that the feed passes on */
@@ -41,6 +41,7 @@ public final class StoryReader {
                 log,
                 frames,
                 checkpoints,
+                replay,
                 wanted,
                 cursor.map(text -> FeedCursor.parse(text, log.host().epochs().room())));
     }

@@ -155,7 +155,11 @@ final class ChildSpawner {
                 waits.query(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), true, () -> space.leads(job)));
         try {
             if (fits) {
-                files.put(name, log.files().store(request.inlineLimit(0), BoundedWaits.FOR_EVER));
+                files.put(
+                        name,
+                        displaced.contains(name)
+                                ? log.files().store(request.inlineLimit(0), BoundedWaits.FOR_EVER)
+                                : new SpaceOutlook(log).storeChild(request, attempt.job.id(), waits::pause));
             }
             return fits;
         } catch (ProblemException e) {

@@ -7,12 +7,16 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.internal.file.FileReservation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Tells whether the space for files will become free by itself, so that a step should wait for it. Thread-safe. */
@@ -56,6 +60,22 @@ final class SpaceOutlook {
                 || survey.running().stream().anyMatch(other -> !other.equals(job))
                 || FileReservation.takenBytesIn(refusal.detail()).orElse(0) > survey.mostBytes();
         return mayEnd ? Prospect.POSSIBLE : Prospect.NONE;
+    }
+
+    /** Stores the content of a job's child, and waits for the space that ended jobs hold. */
+    QueueContent storeChild(JobRequest child, BinaryId parent, Consumer<Duration> pause) {
+        while (true) {
+            try {
+                return log.files().store(child, BoundedWaits.FOR_EVER);
+            } catch (ProblemException e) {
+                if (FileReservation.lackingBytesIn(e.detail()).isEmpty()
+                        || FileReservation.isRefusedForGood(e.detail())
+                        || after(e, parent) != Prospect.CERTAIN) {
+                    throw e;
+                }
+                pause.accept(Duration.ofSeconds(2));
+            }
+        }
     }
 
     private Survey survey() {

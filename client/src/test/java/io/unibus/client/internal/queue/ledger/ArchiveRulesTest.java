@@ -7,9 +7,12 @@ import static io.unibus.client.internal.queue.ledger.TestLog.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.record.ArchiveFile;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.protocol.frame.MessageType;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +36,7 @@ final class ArchiveRulesTest {
     private Optional<ArchiveFile> file(long size) {
         return size == 0
                 ? Optional.empty()
-                : Optional.of(new ArchiveFile(new BinaryId(++files, 0), size, log.now, log.now));
+                : Optional.of(new ArchiveFile(new BinaryId(++files, 0), size, log.now, log.now, log.state().position()));
     }
 
     /** Lets a job end, makes a cut, and returns a record for that. */
@@ -134,6 +137,45 @@ final class ArchiveRulesTest {
         assertThat(archive().jobsLostUntil()).isEqualTo(first);
     }
 
+    private static QueueContent fileOf(long number, long size) {
+        return new QueueContent(
+                MessageType.BYTES, new BinaryOutput().number(size).toBytes(), Optional.of(new BinaryId(number, 1)));
+    }
+
+    @Test
+    void resultsOfChildrenStayWithinTheBudgetAndGiveWay() {
+        BinaryId parent = log.run(job(1));
+        List<Integer> mebibytes = List.of(12, 12, 12, 40);
+        for (int i = 0; i < mebibytes.size(); i++) {
+            log.write(CAROL, new QueueRecord.Spawn(parent, 1, "child " + i, job(1)));
+            log.write(CAROL, new QueueRecord.Done(log.take(1).get(0), 1, fileOf(i, (long) mebibytes.get(i) * MIB)));
+        }
+        assertThat(log.state().files()).hasSize(4);
+        log.finish(parent);
+        log.restart();
+
+        assertThat(log.state().files()).containsExactly(new BinaryId(1, 1).toString(), new BinaryId(2, 1).toString());
+        assertThat(archive().valuesLostUntil()).isEqualTo(log.now);
+        log.write(CAROL, new QueueRecord.ShrinkArchive(0));
+        assertThat(log.state().files()).isEmpty();
+    }
+
+    @Test
+    void resultThatIsAFileOutlastsItsKey() {
+        BinaryId id = log.run(TestLog.keyed("first"));
+        log.write(CAROL, new QueueRecord.Done(id, 1, fileOf(1, MIB)));
+        for (int key = 1; key < log.state().keyLimit(); key++) {
+            BinaryId other = new BinaryId(key, 2);
+            log.state().add(new DoneJob(other, Optional.of(other), Optional.empty(), 1, log.now));
+        }
+
+        assertThat(log.state().makeSpaceForKey(log.now + TestLog.MAX_AGE)).isTrue();
+        log.restart();
+
+        assertThat(log.state().doneJob(id).orElseThrow().key()).isEmpty();
+        assertThat(log.state().files()).hasSize(1);
+    }
+
     @Test
     void repeatedShrinkingDropsNoMore() {
         log.write(CAROL, segment(MIB, MIB));
@@ -206,6 +248,8 @@ final class ArchiveRulesTest {
                 job.origin(),
                 job.status(),
                 job.ended(),
+                job.endPosition(),
+                job.laterEnds(),
                 job.code(),
                 job.attempts(),
                 job.maxAttempts(),

@@ -38,13 +38,13 @@ final class SegmentFormatTest {
      * writes, and the reverse.
      */
     private static final String VECTOR =
-            "00000025010180a0f1c2b13480a0f1c2b1349104a2021217d9c12085ba2b7fb1746dca7e5e5faddac578015b7bebe83afe2a"
-                    + "d78f8b5e3bafdb77916de311c6b75e2f6797543c9da2fa4ed250f96a9761f4430541feed37d55ad6db1ee73d199ccb529e5f"
-                    + "94cdc092989c9bcac89a5f94925ac462626e68c8c0c0b0e11523d381165b08772d9ac18c0c0c0d0b3e1eda6802a719991819"
-                    + "25d747b11ff9bbfecef32fff1e1ed4fb34d7504cf7a1967779f0ec0557b638fefeb79199819139e5c11599697b1c76754ff9"
-                    + "edce265ac8c400348a8181912d3923b1283df543cb92b9a7d7b364bdbf29dbd113696bc60492dcc984ae8b90452910c73163"
-                    + "389bab24b5a244bf202731338f292393015d9e506841cd652432d418185eb033a05989ee4322bdc28eee54588849241614e4"
-                    + "6426279664e6e7e9e72797a496e8169714a526e632333231330000afbce97d";
+            "00000027010180a0f1c2b13480a0f1c2b13402029304a5021217d9c12085ba2b7fb1746dca7e5e5faddac578015b7bebe83a"
+                    + "fe2ad78f8b5e3bafdb77916de331c6b75e2f6797543c9da2fa4ed250f96a9761f4430541feed37d55ad6db1ee73d199ccb52"
+                    + "9e5f94cdc092989c9bcac89a5f94925ac462626e68c8c0c0b0e11523d381165b08772d9ac18c0c0c0d0b3e1eda6802a39918"
+                    + "181899181925d747b11ff9bbfecef32fff1e1ed4fb34d7504cf7a1967779f0ec0557b638fefeb79199819139e5c11599697b"
+                    + "1c76754ff9edce265ac8c400340ca89b2d3923b1283df543cb92b9a7d7b364bdbf29dbd113696b06349881612713ba2e4216"
+                    + "a5409cc78ce170ae92d48a12fd829cc4cc3ca68c4c06747942e105359791c870636078c1ce806625ba0f89f40a3bba536121"
+                    + "269158509093999c5892999fa79f9f5c925aa25b5c52949a98cbccc8c4cc00002049e981";
 
     private final TestLog log = TestLog.withSecondRules();
     private final SegmentBuilder builder = new SegmentBuilder();
@@ -83,7 +83,7 @@ final class SegmentFormatTest {
     }
 
     private ArchiveFile store(byte[] bytes) {
-        ArchiveFile file = new ArchiveFile(new BinaryId(stored.size(), 0), bytes.length, 0, log.now);
+        ArchiveFile file = new ArchiveFile(new BinaryId(stored.size(), 0), bytes.length, 0, log.now, 0);
         stored.put(file, bytes);
         return file;
     }

@@ -181,6 +181,6 @@ final class UndoRulesTest {
                         .map(job -> job.undo().stage()))
                 .containsOnly(JobUndo.Stage.NONE, JobUndo.Stage.SKIPPED, JobUndo.Stage.FINISHED);
         log.sweep();
-        assertThat(log.state().lastCut().id().toString()).isEqualTo("df32dd6bef4db73e0ed325a1935518bf");
+        assertThat(log.state().lastCut().id().toString()).isEqualTo("313deed7415edc263dfa07c8a988a6c6");
     }
 }
