@@ -196,12 +196,13 @@ class FlowsTest(BusTest, ValuesContract):
 
         async with self.queue.work("ask", ask):
             job = await self.queue.submit("ask")
-            self.assertEqual([await job.signal("other", json=Verdict(False)) for _ in range(2)], [True, False])
+            self.assertEqual([await job.signal("other", json=Verdict(False)) for _ in range(2)], ["pending", False])
             info = await waiting(job, "approve")
             self.assertEqual((info.waits_for, info.due_at, [each.sender_name for each in info.signals]), ("signal", None, ["alice"]))
             with self.fails("signal-ignored"):
                 await job.signal("approve", json=Verdict(False))
-            await (await self.bobs.job(job.id)).signal("approve", json=Verdict(True))
+            await waiting(job, "approve")
+            self.assertIs(await (await self.bobs.job(job.id)).signal("approve", json=Verdict(True)), True)
             self.assertEqual((await job.result()).json(), [None, True, "bob"])
 
     @asynchronous

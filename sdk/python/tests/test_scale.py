@@ -39,7 +39,7 @@ class ScaleTest(BusTest):
     @asynchronous
     async def test_long_list_is_checked_first_and_joined_in_parts(self) -> None:
         async def parent(job: unibus.IncomingJob) -> list[object]:
-            rows = [JobRequest("nobody")] * (9000 if job.text == "many" else 5001)
+            rows = [JobRequest("nobody")] * (27_000 if job.text == "many" else 5001)
             children = await job.spawn_all("row", [*rows, JobRequest("echo", "last", key="k" if job.text == "key" else None)])
             await job.join(children[-1:])
             outcomes = await job.join(children, timeout=0, return_exceptions=True)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { json, PermanentError, type Values, type WorkerJob } from 'unibus';
 import { FakeJob, FakeValues } from 'unibus/testing';
-import { alice, bob, next, SMALL, sharedRoom, test } from './fixture.js';
+import { alice, bob, next, SMALL, sharedRoom, test, until } from './fixture.js';
 
 function double(job: WorkerJob): number {
   if (job.text === 'odd') throw new PermanentError('no-number', 'give a number');
@@ -120,7 +120,9 @@ test('flows: a new queue has output and signals, and an upgrade changes nothing'
   assert.deepEqual([(await next(output)).text, (await next(output)).text], ['may', 'I']);
 
   await queue.upgrade();
-  assert.deepEqual([await job.signal('other'), await job.signal('other'), await job.signal('approve')], [true, false, true]);
+  assert.deepEqual([await job.signal('other'), await job.signal('other')], ['pending', false]);
+  await until(async () => (await job.info()).awaitedSignal === 'approve');
+  assert.equal(await job.signal('approve'), true);
   assert.equal((await job.result()).text, 'bob');
 });
 

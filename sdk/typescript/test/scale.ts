@@ -46,7 +46,7 @@ test('flows: a long list is checked first, and joined in parts', async () => {
     return [outcomes.length, outcomes.at(-2)?.error?.code, outcomes.at(-1)?.result?.text];
   });
 
-  const refused = await queue.submit('import', '9000');
+  const refused = await queue.submit('import', '27000');
   await assert.rejects(refused.result(), { code: 'too-many-children', message: /room resize/ });
   assert.equal((await queue.job(refused.id)).children?.length ?? 0, 0);
   assert.deepEqual((await (await queue.submit('import', '5001')).result()).json(), [5002, 'deadline', 'last']);

@@ -26,6 +26,7 @@ import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OutputPart;
 import io.unibus.client.job.RoomConversations;
 import io.unibus.client.job.RoomValues;
+import io.unibus.client.job.SignalOutcome;
 import io.unibus.protocol.chain.MemberRights;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
@@ -257,7 +258,7 @@ final class ConversationPromisesTest {
 
         JobHandle job = parked("anna");
         assertThat(scene.jobs(world.carol).conversations().delete("anna")).isTrue();
-        assertThat(job.signal("go", "Paid.")).isTrue();
+        assertThat(job.signal("go", "Paid.")).isEqualTo(SignalOutcome.ACCEPTED);
 
         assertFails("conversation-deleted", job);
         assertThat(groups()).isEmpty();
@@ -548,7 +549,7 @@ final class ConversationPromisesTest {
         world.time.pass(Duration.ofMinutes(2));
         LiveOutput late = job.output();
         assertThat(late.next(MOMENT).orElseThrow().text()).isEqualTo("I pay.");
-        assertThat(job.signal("go", "Paid.")).isTrue();
+        assertThat(job.signal("go", "Paid.")).isEqualTo(SignalOutcome.ACCEPTED);
 
         assertThat(textOf(early)).isEqualTo("\n\nPaid.");
         assertThat(textOf(late)).isEqualTo("\n\nPaid.");

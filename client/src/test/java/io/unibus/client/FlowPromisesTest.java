@@ -24,6 +24,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.RoomValues;
 import io.unibus.client.job.SharedValue;
+import io.unibus.client.job.SignalOutcome;
 import io.unibus.client.job.SignalWait;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.chain.MemberRights;
@@ -292,8 +293,8 @@ final class FlowPromisesTest {
         JobHandle child = seenBy(dave, top.details().children().get(0).id());
 
         assertRefused("signal-ignored", () -> child.signal("go", "dave"));
-        assertThat(child.signal("other", "dave")).isTrue();
-        assertThat(child.signal("other", "dave")).isFalse();
+        assertThat(child.signal("other", "dave")).isEqualTo(SignalOutcome.PENDING);
+        assertThat(child.signal("other", "dave")).isEqualTo(SignalOutcome.REPEATED);
         assertRefused("signal-repeated", () -> child.signal("other", "again"));
         world.time.pass(PARKED);
         assertThat(child.details().awaitedSignal()).contains("go");
@@ -364,17 +365,17 @@ final class FlowPromisesTest {
         assertRefused(
                 "queue-full", () -> IntStream.range(0, 20).forEach(i -> seen.signal("n" + i, "x".repeat(60_000))));
 
-        assertThat(seen.signal("n0", "x".repeat(60_000))).as("a repetition").isFalse();
+        assertThat(seen.signal("n0", "x".repeat(60_000))).isEqualTo(SignalOutcome.REPEATED);
         assertRefused(
                 "signal-ignored",
                 () -> seen.signal("go", "x".repeat(60_000))); // it has the space of what the job waits for
-        assertThat(seenBy(world.bob, job.id()).signal("early", "")).isTrue();
+        assertThat(seenBy(world.bob, job.id()).signal("early", "")).isEqualTo(SignalOutcome.PENDING);
         JobHandle idle = seenBy(world.carol, scene.submit(JOB).id());
         world.time.pass(Duration.ofSeconds(1));
         assertThat(idle.details().phase()).isEqualTo(JobPhase.RUNNING);
         assertThat(idle.signal("go", "x".repeat(2_000)))
                 .as("what a job waits for that has not parked yet")
-                .isTrue();
+                .isEqualTo(SignalOutcome.PENDING);
         job.signal("go", "yes");
         assertThat(job.await(MOMENT).text()).isEqualTo("yes");
     }
@@ -385,7 +386,7 @@ final class FlowPromisesTest {
         JobHandle seen = seenBy(world.carol, scene.submit(JOB).id());
         IntStream.range(0, 10).forEach(i -> seen.signal("n" + i, "x".repeat(60_000)));
 
-        assertThat(seen.signal("approve", "yes")).isTrue();
+        assertThat(seen.signal("approve", "yes")).isEqualTo(SignalOutcome.PENDING);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OutputPart;
+import io.unibus.client.job.SignalOutcome;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
@@ -140,7 +141,7 @@ final class LiveOutputTest {
         LiveOutput output = job.output();
         world.time.pass(Duration.ofMinutes(2));
         LiveOutput late = job.output();
-        assertThat(job.signal("approve", "yes")).isTrue();
+        assertThat(job.signal("approve", "yes")).isEqualTo(SignalOutcome.ACCEPTED);
         assertThat(read(output)).containsExactly("draft", "yes");
         assertThat(read(late)).containsExactly("gap yes");
     }

@@ -8,6 +8,7 @@ import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.JobDetails;
@@ -15,6 +16,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.chain.MemberRights;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -141,6 +143,38 @@ final class LongListsTest {
         assertThat(job.details().childCounts()).isEqualTo(new JobDetails.ChildCounts(4_000, 0, 0));
         assertThat(job.details().children()).hasSize(1_000);
         assertThat(job.details().waitsFor()).contains(JobDetails.WaitReason.CHILDREN);
+    }
+
+    /** These are an eighth of the default size and of the most children. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 16})
+    void mostChildrenFitIntoAQueueOfTheDefaultSize(int concurrency) {
+        resize(8);
+        scene.jobs(world.carol).work(ServiceOffer.named("row").concurrency(concurrency), job -> job.reply("ok"));
+        scene.work(
+                world.bob,
+                job -> job.reply(String.valueOf(
+                        job.join(job.spawnAll("row", list(12_500, i -> JobRequest.to("row").text("row " + i))))
+                                .size())));
+
+        assertThat(scene.submit(JOB).await(Duration.ofHours(1)).text()).isEqualTo("12500");
+    }
+
+    @Test
+    void listOfAGuestStopsAtItsShareOfTheKeys() {
+        resize(8);
+        world.alice.in(scene.room).allow(world.carol.endpoint(), MemberRights.parse("read,call"));
+        world.time.pass(MOMENT);
+        List<JobRequest> requests = list(7_690, i -> i == 7_685 ? NOBODY : NOBODY.key("k" + i));
+
+        BulkSubmitException full = assertThrows(
+                BulkSubmitException.class, () -> scene.jobs(world.carol).submitAll(requests));
+
+        assertThat(full.reason()).hasMessageContaining("ask for manage:nobody");
+        assertThat(full.accepted()).hasSize(7_680);
+        assertThat(jobs.stats().services().get(0).waiting()).isEqualTo(7_680);
+        assertThat(jobs.stats().retention().keyFullness()).isEqualTo(1);
+        assertThat(jobs.submit(NOBODY.key("order")).isDuplicate()).isFalse();
     }
 
     /** No replay polls that join, and one note cannot have all its names. */

@@ -18,6 +18,7 @@ import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.OpenQuestion;
+import io.unibus.client.job.SignalOutcome;
 import io.unibus.client.job.SignalWait;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -78,7 +79,7 @@ final class QuestionPromisesTest {
 
     private void signal(SimulatedPeer peer, JobHandle job, String text) {
         assertThat(seenBy(peer, job).signal(job.details().awaitedSignal().orElseThrow(), text))
-                .isTrue();
+                .isEqualTo(SignalOutcome.PENDING);
         world.time.pass(PARKED);
     }
 

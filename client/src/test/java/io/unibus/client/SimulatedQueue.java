@@ -14,6 +14,7 @@ import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The checkpoints, of one part each, and the kept frames of a queue at the simulated node. It trims the log. */
+/** The checkpoints and the kept frames of a queue at the simulated node. It trims the log. */
 final class SimulatedQueue {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Upload(StoredCheckpoint name, List<Long> pins, List<String> files, byte[] bytes) {}
@@ -36,6 +37,7 @@ final class SimulatedQueue {
     private final SimulatedTime time;
     private final SimulatedHistory log;
     private final LongSupplier logBytes;
+    private final Map<CheckpointUpload, byte[]> arriving = new HashMap<>();
     private List<Upload> uploads = new ArrayList<>();
     private Map<Long, StoredFrame> kept = new HashMap<>();
     private List<Upload> copiedUploads = List.of();
@@ -76,7 +78,7 @@ final class SimulatedQueue {
             return frames(request.query().substring("positions=".length()));
         }
         if (request.method().equals("POST")) {
-            return InProcessResponse.of(store(request.caller(), request.body()), Map.of());
+            return InProcessResponse.of(storePart(request), Map.of());
         }
         List<String> names = checkpoints().stream().map(StoredCheckpoint::name).toList();
         if (request.path().size() == 3) {
@@ -87,8 +89,10 @@ final class SimulatedQueue {
             return InProcessResponse.of(Answer.problem(404, "checkpoint-not-found"), Map.of());
         }
         byte[] bytes = uploads.get(index).bytes();
+        int from = Integer.parseInt(parameterOf(request, "part")) * CheckpointUpload.PART_BYTES;
+        byte[] part = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + CheckpointUpload.PART_BYTES));
         return InProcessResponse.of(
-                new Answer(200, CheckpointUpload.MEDIA_TYPE, bytes),
+                new Answer(200, CheckpointUpload.MEDIA_TYPE, part),
                 Map.of(
                         CheckpointUpload.ID_HEADER,
                         BinaryId.digestOf(bytes),
@@ -111,6 +115,19 @@ final class SimulatedQueue {
         return position >= log.first() && position <= log.last()
                 ? Optional.of(log.entries().get((int) position - 1).frame())
                 : Optional.ofNullable(kept.get(position));
+    }
+
+    private static String parameterOf(Request request, String name) {
+        return request.query().replaceFirst("(?:.*&)?" + name + "=([^&]*).*", "$1");
+    }
+
+    private Answer storePart(Request request) {
+        CheckpointUpload upload =
+                new CheckpointUpload(parameterOf(request, "upload"), Integer.parseInt(parameterOf(request, "size")));
+        int part = Integer.parseInt(parameterOf(request, "part"));
+        byte[] bytes = arriving.computeIfAbsent(upload, first -> new byte[first.size()]);
+        System.arraycopy(request.body(), 0, bytes, part * CheckpointUpload.PART_BYTES, request.body().length);
+        return part + 1 < upload.parts() ? new Answer(204, "text/plain", new byte[0]) : store(request.caller(), bytes);
     }
 
     private Answer store(Endpoint uploader, byte[] bytes) {

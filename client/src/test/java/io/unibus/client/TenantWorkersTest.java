@@ -16,6 +16,7 @@ import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.SignalOutcome;
 import io.unibus.client.job.SignalWait;
 import io.unibus.client.job.StepOption;
 import io.unibus.protocol.chain.MemberRights;
@@ -181,7 +182,7 @@ final class TenantWorkersTest {
         scene.work(world.bob, handler);
     }
 
-    private boolean signal(SimulatedPeer sender, JobHandle job) {
+    private SignalOutcome signal(SimulatedPeer sender, JobHandle job) {
         return scene.jobs(sender).find(job.id()).orElseThrow().signal("go", sender.name);
     }
 
@@ -201,7 +202,7 @@ final class TenantWorkersTest {
         assertIgnored(world.carol, job);
         assertIgnored(world.carol, job);
 
-        assertThat(signal(world.bob, job)).isTrue();
+        assertThat(signal(world.bob, job)).isEqualTo(SignalOutcome.ACCEPTED);
         assertThat(job.await(MOMENT).text()).isEqualTo("bob");
     }
 
@@ -214,10 +215,33 @@ final class TenantWorkersTest {
         JobHandle job = scene.submit(JOB);
         world.time.pass(Duration.ofSeconds(seconds));
 
-        assertThat(signal(world.carol, job)).isTrue();
+        assertThat(signal(world.carol, job)).isEqualTo(SignalOutcome.ACCEPTED);
 
         assertThat(job.await(MOMENT).text()).isEqualTo("carol");
         assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void signalBeforeTheJobParksIsPendingAndNoSuccess() {
+        waitFor(job -> job.waitForSignal(SignalWait.named("go").allow(List.of(world.carol.endpoint()))));
+        JobHandle job = scene.submit(JOB);
+        world.time.pass(Duration.ofSeconds(1));
+
+        assertThat(signal(world.alice, job)).isEqualTo(SignalOutcome.PENDING);
+        assertThat(signal(world.bob, job)).isEqualTo(SignalOutcome.PENDING);
+        world.time.pass(PARKED);
+        assertIgnored(world.alice, job);
+    }
+
+    @Test
+    void guestTakesNoTimeOutForItsAcceptance() {
+        waitFor(job -> job.reply(String.valueOf(
+                job.waitForSignal(SignalWait.named("go").timeout(MOMENT)).isPresent())));
+        JobHandle job = scene.submit(JOB);
+        world.time.pass(Duration.ofSeconds(1));
+
+        assertThat(signal(world.carol, job)).isEqualTo(SignalOutcome.PENDING);
+        assertThat(job.await(MOMENT).text()).isEqualTo("false");
     }
 
     @Test
@@ -260,9 +284,9 @@ final class TenantWorkersTest {
         waitFor(job -> {});
         JobHandle job = scene.submit(JOB.delay(LONG));
 
-        assertThat(signal(world.alice, job)).isTrue();
+        assertThat(signal(world.alice, job)).isEqualTo(SignalOutcome.PENDING);
         assertThat(warnings).isEmpty();
-        assertThat(signal(world.carol, job)).isTrue();
+        assertThat(signal(world.carol, job)).isEqualTo(SignalOutcome.PENDING);
         assertThat(warnings).singleElement().asString().contains("ignores it unless");
     }
 }

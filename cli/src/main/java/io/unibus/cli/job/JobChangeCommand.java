@@ -235,7 +235,7 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
         @Override
         String change(JobQueue jobs, JobHandle job) {
             if (!job.acceptNewPath()) {
-                throw refusal(job, "it is not stuck now. If a worker is trying it again, repeat this command");
+                throw refusal(job, "it is not stuck");
             }
             return "goes on with the new path of its handler";
         }

@@ -4,6 +4,7 @@ import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.LiveOutput;
+import io.unibus.client.job.SignalOutcome;
 import io.unibus.client.job.SignalWait;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
@@ -136,8 +137,9 @@ final class FlowOperations {
     static JsonMap signal(OpenRequest request, JsonMap params) {
         String name = params.requiredText("name");
         Content content = Content.read(params).orElseGet(() -> new Content(MessageType.TEXT, new byte[0]));
-        return Json.object()
-                .with("changed", JobOperations.find(request, params).signal(name, content.type(), content.bytes()));
+        SignalOutcome outcome = JobOperations.find(request, params).signal(name, content.type(), content.bytes());
+        JsonMap result = Json.object().with("changed", outcome != SignalOutcome.REPEATED);
+        return outcome == SignalOutcome.PENDING ? result.with("pending", true) : result;
     }
 
     static JsonMap emit(IncomingJob job, JsonMap params) {

@@ -2530,6 +2530,9 @@ components:
       properties:
         changed:
           type: boolean
+        pending:
+          type: boolean
+          description: "Only for a signal: the job has not accepted it yet, and ignores it unless a wait for its name allows the sender."
     Child:
       type: object
       required:

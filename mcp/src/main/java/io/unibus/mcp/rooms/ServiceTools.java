@@ -13,6 +13,7 @@ import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.OpenQuestion;
+import io.unibus.client.job.SignalOutcome;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.FileViews;
@@ -138,7 +139,7 @@ final class ServiceTools {
         Optional<String> question = open.map(OpenQuestion::id).or(() -> storedQuestionIn(name, job));
         return question.isPresent()
                 ? job.answer(new String(text, StandardCharsets.UTF_8), Optional.empty(), question)
-                : job.signal(name, MessageType.TEXT, text);
+                : job.signal(name, MessageType.TEXT, text) != SignalOutcome.REPEATED;
     }
 
     /** Returns the id in the name of a signal, if the job has asked such a question. The name of its step ends with that id. */

@@ -368,7 +368,8 @@ final class GatewayApiIT {
                 .hasSize(2);
 
         String wait = ",'name':'signal go','signal':'go'";
-        alice.ask("jobs.signal", job + ",'name':'other'");
+        assertThat(alice.ask("jobs.signal", job + ",'name':'other'").bool("pending"))
+                .contains(true);
         assertThat(alice.ask("signals.wait", stream + wait).bool("asleep")).contains(true);
         alice.ask("finish", stream);
         Polling.everyMillis(10)

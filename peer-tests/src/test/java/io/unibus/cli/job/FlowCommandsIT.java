@@ -104,7 +104,7 @@ final class FlowCommandsIT {
                 .await("the wait", () -> job.details().awaitedSignal().isPresent());
         assertFails("alice", signal + "no", 1, "(signal-ignored)");
         String other = "job signal flows " + job.id() + " other no";
-        succeed(other);
+        assertThat(succeed(other)).endsWith("which is pending");
         assertFails("alice", other, 1, "only the first one counts");
         assertFails("alice", signal + "yes", 1, "(signal-repeated)");
         Polling.everyMillis(50)
@@ -119,7 +119,7 @@ final class FlowCommandsIT {
         assertThat(succeed("job show flows " + child)).contains("PARENT " + job.id());
         assertThat(succeed("job list flows")).contains("2/2 2 signal approve");
         assertThat(succeed("job list flows --json")).contains(child, "\"waits_for\":\"signal\"");
-        assertThat(scene.run("bob", signal + "yes").exitCode()).isZero();
+        assertThat(scene.run("bob", signal + "yes").out().strip()).endsWith("has your signal 'approve'");
 
         assertThat(job.await(HangLimit.DURATION).text())
                 .startsWith("3,1000000B{")

@@ -228,7 +228,7 @@ final class TeamCommandsIT {
         assertThat(run("job unstick shop " + one.id(), 1)).contains("is not stuck");
     }
 
-    /** Waits until a job is stuck, and keeps its worker from trying it again during a command. */
+    /** Waits until a job is stuck, and keeps its worker from trying it again, so that `job show` tells that. */
     private static void holdStuck(JobHandle job) {
         await(job, now -> now.stuck().isPresent());
         jobs.pause(job.info().service());

@@ -17,9 +17,9 @@ public enum JobChange {
     public Set<JobPhase> phases() {
         return switch (this) {
             case RETRY, FORGET -> EnumSet.of(JobPhase.FAILED);
-            case CANCEL, FORCE_CANCEL -> EnumSet.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING);
+            case CANCEL, FORCE_CANCEL, ACCEPT_NEW_PATH ->
+                EnumSet.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING);
             case RUN_NOW -> EnumSet.of(JobPhase.DELAYED);
-            case ACCEPT_NEW_PATH -> EnumSet.of(JobPhase.WAITING, JobPhase.DELAYED);
         };
     }
 }

@@ -37,13 +37,8 @@ final class JobControls {
             case CANCEL -> !job.isStopping();
             case RUN_NOW -> !job.isAsleep();
             case FORCE_CANCEL -> !job.isCancelling() || job.undo().stage() == JobUndo.Stage.OWED;
-            case ACCEPT_NEW_PATH -> QueueViews.stuckReasonOf(job).isPresent();
+            case ACCEPT_NEW_PATH -> job.isStuck();
         };
-    }
-
-    /** Returns whether a job needs a worker before its cancel can end it. Call it with the ledger's monitor. */
-    static boolean hasUndos(LedgerJob job) {
-        return job.isOpen() && (job.undo().stage() == JobUndo.Stage.OWED || job.isUndoing());
     }
 
     static boolean isOnlyForManagers(JobChange change) {

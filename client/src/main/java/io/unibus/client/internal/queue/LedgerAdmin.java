@@ -50,7 +50,7 @@ final class LedgerAdmin implements QueueAdmin {
     @Override
     public boolean hasUndos(String job) {
         BinaryId id = BinaryId.parse(job);
-        return idling.atEnd(state -> state.job(id).filter(JobControls::hasUndos).isPresent());
+        return idling.atEnd(state -> state.job(id).filter(LedgerJob::hasUndos).isPresent());
     }
 
     @Override

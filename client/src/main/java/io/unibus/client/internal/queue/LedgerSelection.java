@@ -74,7 +74,7 @@ final class LedgerSelection implements JobSelection {
                             .filter(one -> matching.contains(one) && mayChange(log, own, change, one))
                             .map(LedgerJob::id)
                             .toList();
-            withUndos += !through.isEmpty() && JobControls.hasUndos(job) ? 1 : 0;
+            withUndos += !through.isEmpty() && job.hasUndos() ? 1 : 0;
             if (!matching.contains(job)) {
                 descendants += through.isEmpty() ? 0 : 1;
             } else if (!through.isEmpty()) {

@@ -31,6 +31,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import io.unibus.client.job.LiveOutput;
 import io.unibus.client.job.OpenQuestion;
+import io.unibus.client.job.SignalOutcome;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.Arrays;
@@ -204,7 +205,7 @@ final class QueueHandle implements JobHandle {
     }
 
     @Override
-    public boolean signal(String name, MessageType type, byte[] bytes) {
+    public SignalOutcome signal(String name, MessageType type, byte[] bytes) {
         QueueRecord.Signal record =
                 new QueueRecord.Signal(id, name, new QueueContent(type, QueueLimits.copyOfSmall("a signal", bytes)));
         log.host().requireFlows("signals");

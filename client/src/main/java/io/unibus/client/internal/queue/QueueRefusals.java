@@ -39,10 +39,23 @@ final class QueueRefusals {
                         + otherUses(log));
     }
 
-    /** Throws {@code queue-full} if the queue holds as many keys as it can. */
-    static void requireSpaceForKeys(QueueLog log) {
+    /** Throws {@code queue-full} if the queue holds as many keys as it can, or as it can for a guest of this service. */
+    static void requireSpaceForKeys(QueueLog log, String service) {
+        boolean isGuest = !log.host().epochs().ownRights().granted().mayManage(service);
         synchronized (log.live()) {
             LedgerState state = log.live().state();
+            if (state.hasSecondRules()
+                    && isGuest
+                    && state.guestKeysAt(log.host().runtime().millis()) >= state.guestKeyLimit()) {
+                throw new ProblemException(
+                        409,
+                        QueueLimits.QUEUE_FULL,
+                        "Queue " + log.host().epochs().sealingState().subject()
+                                + " has no space for another key of a member without the right manage. Such members share "
+                                + state.guestKeyLimit()
+                                + " keys, each until a day after the end of its job. Submit without a key, wait, ask for manage:"
+                                + service + ", or " + log.host().growthAdvice() + ".");
+            }
             if (state.hasSecondRules() && state.keyCount() >= state.keyLimit()) {
                 throw new ProblemException(
                         409,

@@ -135,18 +135,23 @@ final class QueueSubmitter {
             }
         }
         NavigableMap<Integer, JobHandle> stored = new TreeMap<>();
+        boolean hasGap = false;
         try {
             for (SubmitWindow.Part part : window.parts()) {
-                Iterator<PendingWrite.Effect> effects =
-                        log.writer().writeAndAwait(part.write()).iterator();
-                part.places().forEach(place -> stored.put(place, handleOf(rest.get(place), effects.next())));
+                List<PendingWrite.Effect> effects = log.writer().writeAndAwait(part.write());
+                hasGap = effects.stream()
+                        .map(effect -> effect.verdict().kind())
+                        .dropWhile(kind -> kind != RecordVerdict.Kind.FULL)
+                        .anyMatch(RecordVerdict.Kind.APPLIED::equals);
+                Iterator<PendingWrite.Effect> next = effects.iterator();
+                part.places().forEach(place -> stored.put(place, handleOf(rest.get(place), next.next())));
             }
         } catch (ClientException e) {
-            if (stored.isEmpty() || stored.lastKey() < stored.size()) {
+            if (!hasGap && (stored.isEmpty() || stored.lastKey() < stored.size())) {
                 throw e;
             }
             throw new OutcomeUnknownException(
-                    "a delayed job was not accepted, but some later jobs of the list are stored: " + e.getMessage(), e);
+                    "a job was not accepted, but some later jobs of the list are stored: " + e.getMessage(), e);
         } finally {
             for (int place = 0; stored.containsKey(place); place++) {
                 accepted.add(Objects.requireNonNull(stored.get(place)));
@@ -156,7 +161,7 @@ final class QueueSubmitter {
 
     private JobHandle handleOf(JobRequest request, PendingWrite.Effect effect) {
         if (effect.verdict().kind() == RecordVerdict.Kind.FULL && request.key().isPresent()) {
-            QueueRefusals.requireSpaceForKeys(log);
+            QueueRefusals.requireSpaceForKeys(log, request.service());
         }
         boolean isNew = QueueRefusals.isApplied(log, effect.verdict());
         BinaryId id = effect.verdict().jobs().get(0);

@@ -210,10 +210,9 @@ final class QueueViews {
         };
     }
 
-    static Optional<String> stuckReasonOf(LedgerJob job) {
+    private static Optional<String> stuckReasonOf(LedgerJob job) {
         return Optional.of(job.flow().label())
-                .filter(label ->
-                        job.status() == LedgerJob.Status.WAITING && label.startsWith(QueueRecord.Wait.STUCK_PREFIX))
+                .filter(label -> job.status() == LedgerJob.Status.WAITING && job.isStuck())
                 .map(label -> label.substring(QueueRecord.Wait.STUCK_PREFIX.length()));
     }
 

@@ -58,7 +58,7 @@ final class SpaceCensus {
                         .computeIfAbsent(job.terms().service(), first -> new ArrayList<>())
                         .add(job));
         jobs.forEach((holder, services) -> services.forEach((service, held) ->
-                census.add(holder, Optional.of(service), held, LedgerJob::wholeWeight, LedgerJob::records)));
+                census.add(holder, Optional.of(service), held, state::weightOf, LedgerJob::records)));
         return census.uses.stream()
                 .sorted(Comparator.comparingDouble(SpaceUse::share).reversed())
                 .toList();

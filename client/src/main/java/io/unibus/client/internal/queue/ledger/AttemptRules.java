@@ -71,6 +71,7 @@ final class AttemptRules {
             return RecordVerdict.FULL;
         }
         holder.drop(job);
+        state.clearWait(job);
         if (record instanceof QueueRecord.Done done) {
             finish(job, new RecordRef(id, state.position, done.result().file()));
             if (state.hasSecondRules && job.origin().isPresent() && done.result().file().isPresent()) {
@@ -106,7 +107,8 @@ final class AttemptRules {
         }
         state.add(job, step, charge);
         job.hasStepped = true;
-        job.acceptedAt = job.mayDiverge() ? 0 : job.acceptedAt;
+        job.acceptedAt = 0;
+        state.clearWait(job);
         return RecordVerdict.APPLIED;
     }
 
@@ -135,11 +137,33 @@ final class AttemptRules {
         }
         if (!isFinal && !job.hasNoAttemptLeft()) {
             requeue(job, due);
-        } else if (job.undo.stage() == JobUndo.Stage.OWED) {
-            beginUndo(job, code);
         } else {
-            end(job, LedgerJob.Status.FAILED, job.isUndoing() ? JobUndo.FAILED : code).failedTotal++;
+            failForGood(job, job.isUndoing() ? JobUndo.FAILED : code);
         }
+    }
+
+    private void failForGood(LedgerJob job, String code) {
+        if (!beginsUndo(job, code)) {
+            end(job, LedgerJob.Status.FAILED, code).failedTotal++;
+        }
+    }
+
+    /**
+     * Lets a job undo in place of its end, and returns whether it must. One without undos does so while it has open children and an
+     * ancestor with undos, since that ancestor waits only for its own children.
+     */
+    private boolean beginsUndo(LedgerJob job, String cause) {
+        boolean mustUndo = job.undo.stage() == JobUndo.Stage.OWED;
+        if (job.undo.equals(JobUndo.NONE)
+                && job.flow.openChildren() > 0
+                && state.lineOf(job).stream().anyMatch(LedgerJob::hasUndos)) {
+            cancelChildren(job);
+            mustUndo = job.flow.openChildren() > 0;
+        }
+        if (mustUndo) {
+            beginUndo(job, cause);
+        }
+        return mustUndo;
     }
 
     /** Lets a job that no writer holds wait for a worker that undoes its steps, with attempts of their own. */
@@ -147,7 +171,7 @@ final class AttemptRules {
         job.undo = new JobUndo(JobUndo.Stage.BEGUN, cause, job.attempts, job.maxAttempts);
         job.maxAttempts = job.attempts + job.terms().attempts();
         job.isCancelling = false;
-        state.setWait(job, 0, "");
+        state.clearWait(job);
         if (job.status == LedgerJob.Status.WAITING) {
             state.serviceOf(job).wake(job);
         } else {
@@ -165,7 +189,7 @@ final class AttemptRules {
         if (undo.cause().isEmpty()) {
             cancel(job);
         } else {
-            end(job, LedgerJob.Status.FAILED, undo.cause()).failedTotal++;
+            failForGood(job, undo.cause());
         }
     }
 
@@ -197,7 +221,9 @@ final class AttemptRules {
         state.drop(job);
         Optional<BinaryId> key = job.key();
         if (key.isPresent() || (result.file().isPresent() && job.origin().isEmpty())) {
-            state.add(new DoneJob(job.id(), key, result.file(), state.position, now));
+            state.add(
+                    new DoneJob(job.id(), key, result.file(), state.position, now),
+                    state.hasSecondRules && GuestKeys.isHeldBy(job));
         }
     }
 
@@ -234,8 +260,7 @@ final class AttemptRules {
 
     /** Ends a job that no writer holds, unless it must undo first. */
     private void cancel(LedgerJob job) {
-        if (job.undo.stage() == JobUndo.Stage.OWED) {
-            beginUndo(job, "");
+        if (beginsUndo(job, "")) {
             return;
         }
         job.undo = job.isUndoing() ? JobUndo.at(JobUndo.Stage.SKIPPED) : job.undo;

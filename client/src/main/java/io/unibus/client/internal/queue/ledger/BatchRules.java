@@ -100,7 +100,10 @@ final class BatchRules {
     private RecordVerdict take(QueueRecord.Take take) {
         LedgerService service = state.services.get(take.service());
         List<BinaryId> taken = service == null ? List.of() : service.take(take, writer, batch.time());
-        taken.forEach(id -> state.setWait(state.job(id).orElseThrow(), 0, ""));
+        for (BinaryId id : taken) {
+            LedgerJob job = state.job(id).orElseThrow();
+            state.setWait(job, 0, state.hasSecondRules && job.isStuck() ? job.flow.label : "");
+        }
         return new RecordVerdict(RecordVerdict.Kind.APPLIED, taken);
     }
 

@@ -54,7 +54,7 @@ final class FlowRules {
                 new JobSource(sender, terms, referenceTo(id, record.child().content())),
                 now);
         int others = LedgerService.WEIGHT + LedgerTenant.weightOf(terms.team().tenant());
-        if (isFull || !fits(QueueShares.FOR_STEPS, child.weight() + entry.weight() + others)) {
+        if (isFull || !fits(QueueShares.FOR_STEPS, child.weight() + state.weightOf(entry) + others)) {
             isFull = true;
             return RecordVerdict.FULL;
         }
@@ -90,6 +90,9 @@ final class FlowRules {
     void beginWait(LedgerJob job, QueueRecord.Wait record) {
         boolean fits = state.space.fits(QueueShares.FOR_STEPS, QueueSpace.weightOf(record.label()));
         state.setWait(job, record.threshold(), fits ? record.label() : "");
+        if (job.isStuck() && job.acceptedAt == job.token) { // the run began before its new path was accepted
+            state.serviceOf(job).wake(job);
+        }
         wakeIfDue(job);
     }
 

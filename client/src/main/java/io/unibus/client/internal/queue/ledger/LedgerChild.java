@@ -17,6 +17,9 @@ public record LedgerChild(
         int attempt,
         String code,
         Optional<RecordRef> result) {
+    /** Its weight without its name, which is that of a step. The first rules add to it. */
+    static final int WEIGHT = 64;
+
     static LedgerChild open(ChildOrigin origin, String service, long retries) {
         return new LedgerChild(origin.idFor(service), origin, service, retries, 0, "", Optional.empty());
     }
@@ -38,6 +41,6 @@ public record LedgerChild(
     }
 
     int weight() {
-        return QueueSpace.weightOfEntry(name());
+        return WEIGHT + QueueSpace.weightOf(name());
     }
 }

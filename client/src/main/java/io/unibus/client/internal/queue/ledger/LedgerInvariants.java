@@ -96,7 +96,7 @@ final class LedgerInvariants {
                         .sum();
         Map<Long, Integer> users = new HashMap<>();
         for (LedgerJob job : state.jobs.values()) {
-            weight += job.wholeWeight();
+            weight += state.weightOf(job);
             users.merge(job.source().record().position(), 1, Integer::sum);
             job.steps.forEach(step -> users.merge(step.value().position(), 1, Integer::sum));
             job.flow.records().forEach(record -> users.merge(record.position(), 1, Integer::sum));
@@ -167,6 +167,11 @@ final class LedgerInvariants {
         state.jobs.values().forEach(job -> addKey(keys, job.key(), job.id()));
         state.done.values().forEach(job -> addKey(keys, job.key(), job.id()));
         check(keys.equals(state.keys), "the keys are not those of the jobs");
+        long ofGuests = state.jobs.values().stream().filter(GuestKeys::isHeldBy).count()
+                + state.done.values().stream()
+                        .filter(state.guestKeys.done::contains)
+                        .count();
+        check(state.guestKeys.count(job -> true) == ofGuests, "the keys of guests are miscounted");
         state.schedules
                 .values()
                 .forEach(schedule -> check(schedule.source().terms().key().isEmpty(), "a schedule has a key"));

@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.ledger;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ public final class LedgerJob {
     Optional<Endpoint> cancelledBy = Optional.empty();
     Optional<BinaryId> successor = Optional.empty();
 
-    /** The token that it had when a manager accepted its new path; 0 once a later run has stored a step. */
+    /** The token that it had when a manager accepted its new path; 0 once it has stored another step. */
     long acceptedAt;
 
     int attempts;
@@ -158,7 +159,7 @@ public final class LedgerJob {
                 + origin.map(spawn -> 32 + QueueSpace.weightOf(spawn.name())).orElse(0);
     }
 
-    /** Returns its weight with its steps, errors and flow. */
+    /** Returns its weight with its steps, errors and flow under the second rules. */
     public int wholeWeight() {
         return weight()
                 + flow.weight()
@@ -168,6 +169,11 @@ public final class LedgerJob {
 
     Optional<BinaryId> key() {
         return isKeyShared ? terms().sharedKey() : terms().keyOf(source.submitter());
+    }
+
+    /** Returns whether it needs a worker for its undos before it can fail or be cancelled, or has begun with them. */
+    public boolean hasUndos() {
+        return isOpen() && (undo.stage() == JobUndo.Stage.OWED || isUndoing());
     }
 
     boolean hasNoAttemptLeft() {
@@ -282,6 +288,11 @@ public final class LedgerJob {
     /** Returns the job that has replaced it. */
     public Optional<BinaryId> successor() {
         return successor;
+    }
+
+    /** Returns whether it waits as a stuck job, or is tried again as one and has stored no step yet. */
+    public boolean isStuck() {
+        return flow.label.startsWith(QueueRecord.Wait.STUCK_PREFIX);
     }
 
     /** Returns whether a manager has let its present run take another path than its past. */

@@ -32,6 +32,9 @@ public final class LedgerState {
     /** The milliseconds for which the second rules keep the key of a done job even if keys are short, unless the queue's age is less. */
     private static final long KEY_HOLD = 86_400_000;
 
+    /** The weight that the first rules add to the entry of each child. */
+    private static final int FIRST_SURCHARGE = 128;
+
     boolean hasSecondRules;
 
     /** The age that the highest link gives ended jobs. */
@@ -54,6 +57,8 @@ public final class LedgerState {
 
     /** The ids of jobs by the ids of their keys. */
     final Map<BinaryId, BinaryId> keys = new HashMap<>();
+
+    final GuestKeys guestKeys = new GuestKeys();
 
     final Map<String, LedgerService> services = new TreeMap<>();
     final Map<String, LedgerSchedule> schedules = new TreeMap<>();
@@ -83,6 +88,31 @@ public final class LedgerState {
         space.sizes = QueueSizes.of(limits);
     }
 
+    /** Switches from the first rules to the second ones. */
+    void upgrade() {
+        archive.noteLeft(position - 1); // so the first segment saves what the log still has
+        jobs.values().forEach(job -> space.add(-surchargeOf(job)));
+        hasSecondRules = true;
+    }
+
+    /** Returns the weight of a child's entry in its parent, without its name. */
+    public int entryWeight() {
+        return LedgerChild.WEIGHT + (hasSecondRules ? 0 : FIRST_SURCHARGE);
+    }
+
+    int weightOf(LedgerChild child) {
+        return entryWeight() + QueueSpace.weightOf(child.name());
+    }
+
+    /** Returns the weight of a job with its steps, errors and flow. */
+    public int weightOf(LedgerJob job) {
+        return job.wholeWeight() + surchargeOf(job);
+    }
+
+    private int surchargeOf(LedgerJob job) {
+        return hasSecondRules ? 0 : FIRST_SURCHARGE * job.flow.children().size();
+    }
+
     LedgerService addService(String name) {
         return services.computeIfAbsent(name, first -> {
             space.add(LedgerService.WEIGHT);
@@ -99,6 +129,7 @@ public final class LedgerState {
         space.add(job.weight());
         space.pin(job.source().record().position(), charge);
         job.key().ifPresent(key -> keys.put(key, job.id()));
+        guestKeys.enter(job);
         serviceOf(job).jobs++;
         serviceOf(job).tenants.enter(job);
         childJobs += job.origin().isPresent() ? 1 : 0;
@@ -136,6 +167,14 @@ public final class LedgerState {
         schedules.put(schedule.name(), schedule);
     }
 
+    /** @param isOfGuest whether its key counts against the limit of guests */
+    void add(DoneJob job, boolean isOfGuest) {
+        if (isOfGuest) {
+            guestKeys.done.add(job);
+        }
+        add(job);
+    }
+
     void add(DoneJob job) {
         done.put(job.id(), job);
         job.key().ifPresentOrElse(key -> keys.put(key, job.id()), () -> doneWithoutKey.add(job));
@@ -146,6 +185,12 @@ public final class LedgerState {
                     && doneWithoutKey.size() > sizes().doneJobs() - keyLimit();
             drop(isHeld ? doneWithoutKey.iterator().next() : oldest);
         }
+    }
+
+    /** Returns whether another key of a guest fits, as far as their share goes. Under the first rules, it always does. */
+    boolean makeSpaceForGuest(long now) {
+        guestKeys.release(job -> isHeldAt(job, now));
+        return !hasSecondRules || guestKeysAt(now) < guestKeyLimit();
     }
 
     /** Drops old done jobs if keys are short, and returns whether another key fits. Under the first rules, it always does. */
@@ -169,6 +214,7 @@ public final class LedgerState {
             drop(job);
         } else {
             job.key().ifPresent(keys::remove);
+            guestKeys.done.remove(job);
             add(new DoneJob(job.id(), Optional.empty(), job.file(), job.position(), job.ended()));
         }
     }
@@ -181,6 +227,16 @@ public final class LedgerState {
     /** Returns the most keys under the second rules. It leaves a sixteenth of the done jobs to those whose results are files. */
     public long keyLimit() {
         return sizes().doneJobs() - sizes().doneJobs() / 16;
+    }
+
+    /** Returns the most keys that all guests together can hold against the team. */
+    public long guestKeyLimit() {
+        return keyLimit() / 2;
+    }
+
+    /** Returns the number of keys that count against that limit. */
+    public long guestKeysAt(long now) {
+        return guestKeys.count(job -> isHeldAt(job, now));
     }
 
     /** Returns the number of keys that open, failed and done jobs hold. */
@@ -200,7 +256,7 @@ public final class LedgerState {
 
     /** Adds the entry of a child, or replaces one without a result. */
     void put(LedgerJob parent, LedgerChild child, int charge) {
-        space.add(parent.flow.child(child.name()).isEmpty() ? child.weight() : 0);
+        space.add(parent.flow.child(child.name()).isEmpty() ? weightOf(child) : 0);
         child.result().ifPresent(result -> space.pin(result.position(), charge));
         parent.flow.put(child);
     }
@@ -223,10 +279,14 @@ public final class LedgerState {
         job.flow.label = label;
     }
 
+    void clearWait(LedgerJob job) {
+        setWait(job, 0, "");
+    }
+
     /** Removes the entry of a child that has no result. */
     void drop(LedgerJob parent, LedgerChild child) {
         parent.flow.remove(child);
-        space.add(-child.weight());
+        space.add(-weightOf(child));
     }
 
     void drop(LedgerValue value) {
@@ -250,10 +310,11 @@ public final class LedgerState {
         }
         jobs.remove(job.id());
         job.key().ifPresent(keys::remove);
+        guestKeys.leave(job);
         serviceOf(job).jobs--;
         serviceOf(job).tenants.leave(job);
         childJobs -= job.origin().isPresent() ? 1 : 0;
-        space.add(-job.weight());
+        space.add(-(job.weight() + job.flow.weight() + surchargeOf(job)));
         space.unpin(job.source().record().position());
         job.failures.forEach(failure -> space.add(-failure.weight()));
         for (LedgerJob.Step step : job.steps) {
@@ -261,7 +322,6 @@ public final class LedgerState {
             space.unpin(step.value().position());
         }
         if (!job.flow.isEmpty()) {
-            space.add(-job.flow.weight());
             job.flow.records().forEach(record -> space.unpin(record.position()));
             job.flow
                     .children()
@@ -279,6 +339,7 @@ public final class LedgerState {
 
     void drop(DoneJob job) {
         done.remove(job.id());
+        guestKeys.done.remove(job);
         job.key().ifPresentOrElse(keys::remove, () -> doneWithoutKey.remove(job));
     }
 

@@ -131,11 +131,10 @@ public final class QueueLedger {
 
     private void adopt(long link) {
         if (!state.hasSecondRules && members.hasSecondRules(link)) {
-            state.archive.noteLeft(state.position - 1); // so the first segment saves what the log still has
+            state.upgrade();
             forgetEarlierEnds();
         }
         state.link = link;
-        state.hasSecondRules = members.hasSecondRules(link);
         members.resizedLimits(link).ifPresent(state::resize);
     }
 

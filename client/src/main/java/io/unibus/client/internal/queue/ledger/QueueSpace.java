@@ -28,7 +28,7 @@ public final class QueueSpace {
         return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
-    /** Returns the weight of a signal, of a value, or of a child's entry in its parent. */
+    /** Returns the weight of a signal or of a value. */
     static int weightOfEntry(String name) {
         return 192 + weightOf(name);
     }

@@ -55,8 +55,9 @@ final class StateDecoder {
         in.repeat(() -> charges.put(in.number(), in.count()));
         repeatWithinWeight(this::schedule);
         repeatWithinWeight(this::job);
-        in.repeat(() ->
-                state.add(new DoneJob(in.id(), in.optional(in::id), in.optional(in::id), in.number(), in.time())));
+        in.repeat(() -> state.add(
+                new DoneJob(in.id(), in.optional(in::id), in.optional(in::id), in.number(), in.time()),
+                hasSecondRules && in.flag()));
         if (!in.isAtEnd()) {
             state.lastVersion = in.number();
             require(state.lastVersion < 1L << 52, "its versions could run out");

@@ -46,7 +46,7 @@ final class StateEncoder {
                                 .sorted(SubmitterBacklog.BY_AGE)
                                 .toList(),
                         this::job)
-                .list(state.done.values(), this::doneJob);
+                .list(state.done.values(), job -> doneJob(job, state.guestKeys.done.contains(job)));
         if (state.lastVersion > 0 || hasSecondRules) {
             out.number(state.lastVersion).list(state.values.values(), this::value);
         }
@@ -194,11 +194,14 @@ final class StateEncoder {
         reference(value.record());
     }
 
-    private void doneJob(DoneJob job) {
+    private void doneJob(DoneJob job, boolean isOfGuest) {
         out.id(job.id())
                 .optional(job.key(), out::id)
                 .optional(job.file(), out::id)
                 .number(job.position())
                 .number(job.ended());
+        if (hasSecondRules) {
+            out.flag(isOfGuest);
+        }
     }
 }

@@ -21,6 +21,9 @@ final class SubmitRules {
     /** True after a job that did not fit, so that no later one overtakes it. */
     private boolean isFull;
 
+    /** True after a key that did not fit. Jobs without keys still pass. */
+    private boolean lacksKeys;
+
     SubmitRules(LedgerState state, QueueBatch batch, MemberRoles members, AttemptRules attempts, int charge) {
         this.state = state;
         this.sender = batch.writer().sender();
@@ -52,8 +55,9 @@ final class SubmitRules {
         job.isKeyShared = hasKey
                 && state.hasSecondRules
                 && members.manages(sender, record.terms().service(), state.link);
-        isFull = isFull || !fits(job) || (hasKey && !state.makeSpaceForKey(now));
-        if (isFull) {
+        isFull = isFull || !fits(job);
+        lacksKeys = lacksKeys || (hasKey && !isFull && !makeSpaceForKeyOf(job));
+        if (isFull || (hasKey && lacksKeys)) {
             return RecordVerdict.FULL;
         }
         long maxDelay = record.terms().team().maxDelay();
@@ -67,6 +71,10 @@ final class SubmitRules {
         state.add(job, charge);
         replaced.ifPresent(state::drop);
         return new RecordVerdict(RecordVerdict.Kind.APPLIED, List.of(id));
+    }
+
+    private boolean makeSpaceForKeyOf(LedgerJob job) {
+        return (job.isKeyShared || state.makeSpaceForGuest(now)) && state.makeSpaceForKey(now);
     }
 
     private Optional<BinaryId> holderOfKey(JobSource source) {

@@ -7,6 +7,7 @@ import io.unibus.client.internal.queue.ledger.LedgerSignal;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobAnswer;
 import io.unibus.protocol.MalformedException;
@@ -62,11 +63,17 @@ public record JobSnapshot(
 
     long deadlineOf(StoredQuestion question) {
         return step(question.deadlineStep())
-                .flatMap(step -> await(log.records().read(step.value()))
-                        .flatMap(signed -> QueueLog.valueOf(job, step.name(), signed)))
-                .filter(value -> value.type().equals(QuestionDecision.TYPE))
-                .flatMap(value -> timeIn(value.bytes()))
+                .flatMap(this::decisionIn)
+                .flatMap(JobSnapshot::timeIn)
                 .orElse(question.deadline());
+    }
+
+    /** Returns the value of a step in which a wait has stored its deadline or its outcome. */
+    public Optional<byte[]> decisionIn(LedgerJob.Step step) {
+        return await(log.records().read(step.value()))
+                .flatMap(signed -> QueueLog.valueOf(job, step.name(), signed))
+                .filter(value -> value.type().equals(QuestionDecision.TYPE))
+                .map(QueueContent::bytes);
     }
 
     private static Optional<Long> timeIn(byte[] value) {

@@ -13,6 +13,7 @@ import io.unibus.client.job.JobAnswer;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQuestion;
 import io.unibus.client.job.OpenQuestion;
+import io.unibus.client.job.SignalOutcome;
 import io.unibus.protocol.chain.ChainMember;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -198,11 +199,11 @@ public final class OpenQuestions {
         if (meant.isEmpty() && hasAskedSeveral(open.seen())) {
             throw notNamed(open);
         }
-        boolean isNew = handle.signal(question.signalAfter(open.seen().heardBy(question)), content);
+        SignalOutcome outcome = handle.signal(question.signalAfter(open.seen().heardBy(question)), content);
         if (AnswerRace.isLost(log, question)) {
             throw closed(job);
         }
-        return isNew;
+        return outcome != SignalOutcome.REPEATED;
     }
 
     /** Implements {@link JobHandle#askAgain} with that handle's signals. */

@@ -35,7 +35,7 @@ public final class QueueShares {
     /** The first step of a job. */
     public static final int FIRST_STEP = 14;
 
-    /** One child of a job in the oldest family that has no open child, and so would get no space by waiting. */
+    /** The next child of a job in the oldest family that has no open child, and so would get no space by waiting. */
     public static final int ONLY_CHILD = 15;
 
     /** Each further step of a job. */

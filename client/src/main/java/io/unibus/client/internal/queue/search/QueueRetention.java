@@ -32,7 +32,9 @@ public record QueueRetention(
         long spareKeys = state.doneJobs().stream()
                 .filter(job -> job.key().isPresent() && !state.isHeldAt(job, now))
                 .count();
-        double keyFullness = (double) (state.keyCount() - spareKeys) / state.keyLimit();
+        double keyFullness = Math.max(
+                (double) (state.keyCount() - spareKeys) / state.keyLimit(),
+                state.hasSecondRules() ? (double) state.guestKeysAt(now) / state.guestKeyLimit() : 0);
         Optional<Instant> jobsLost = withinAge(host, archive.jobsLostUntil());
         Optional<Instant> valuesLost = withinAge(host, archive.valuesLostUntil());
         List<String> warnings = new ArrayList<>();

@@ -163,7 +163,7 @@ final class AttemptUndos {
                 .filter(LedgerChild::isOpen)
                 .map(LedgerChild::name)
                 .collect(Collectors.toSet()));
-        if (open.isEmpty() || due().isEmpty()) {
+        if (open.isEmpty()) {
             return false;
         }
         PendingWait wait = new PendingWait(

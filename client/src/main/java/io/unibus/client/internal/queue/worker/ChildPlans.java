@@ -140,10 +140,10 @@ final class ChildPlans {
                     + ": let an owner run `unibus room upgrade " + queue + "`, and retry the job");
         }
         QueueSizes sizes = QueueSizes.of(log.host().policy());
-        if (count * ChildSpace.ENTRY_WEIGHT + added.nameBytes() > shareOf(sizes.stateBytes())
-                || count * LEAST_RESULT_CHARGE > shareOf(sizes.budget())) {
+        long entries = count * waits.query(job -> log.live().state().entryWeight()) + added.nameBytes();
+        if (entries > shareOf(sizes.stateBytes()) || count * LEAST_RESULT_CHARGE > shareOf(sizes.budget())) {
             throw tooMany(count + " children can never fit into this queue: let an owner run `unibus room resize "
-                    + queue + " --history-bytes " + mebibytesFor(count, added.nameBytes()) + "M`, and retry the job");
+                    + queue + " --history-bytes " + mebibytesFor(count, entries + added.nameBytes()) + "M`, and retry the job");
         }
     }
 
@@ -157,8 +157,8 @@ final class ChildPlans {
     }
 
     /** Returns a size at which children with small contents can all be open together. */
-    private static long mebibytesFor(long count, long nameBytes) {
-        long forWeight = 4 * (count * ChildSpace.CHILD_WEIGHT + 2 * nameBytes);
+    private static long mebibytesFor(long count, long entriesAndNames) {
+        long forWeight = 4 * (count * ChildSpace.CHILD_WEIGHT + entriesAndNames);
         long forCharge = count * (ChildSpace.RESULT_CHARGE + ChildSpace.TINY_BYTES);
         return Math.max(forWeight, forCharge) / shareOf(MEBIBYTE) + 1;
     }

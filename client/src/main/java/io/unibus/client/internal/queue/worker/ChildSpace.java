@@ -24,11 +24,8 @@ final class ChildSpace {
     /** The charge that is kept free for the result of each child. It is also more than a frame adds to its records. */
     static final int RESULT_CHARGE = 1_024;
 
-    /** The weight of a child's entry without its name. It stays until the parent ends. */
-    static final int ENTRY_WEIGHT = 192;
-
-    /** The weight of an open child with its entry, without their texts. */
-    static final int CHILD_WEIGHT = ENTRY_WEIGHT + 128;
+    /** The weight of an open child without its texts. Its entry weighs too, and stays until the parent ends. */
+    static final int CHILD_WEIGHT = 128;
 
     /** The number of results that may be on their way together. */
     private static final int RESULTS_AT_ONCE = 16;
@@ -40,12 +37,12 @@ final class ChildSpace {
     record Claim(long weight, long charge) {
         static final Claim NONE = new Claim(0, 0);
 
-        Claim with(QueueRecord.Spawn child) {
+        Claim with(QueueRecord.Spawn child, int entryWeight) {
             int texts = (child.name() + child.name() + child.child().terms().group())
                     .getBytes(StandardCharsets.UTF_8)
                     .length;
             return new Claim(
-                    weight + CHILD_WEIGHT + texts + child.child().terms().team().weight(),
+                    weight + CHILD_WEIGHT + entryWeight + texts + child.child().terms().team().weight(),
                     charge + QueueRecordCodec.encode(child).length + RESULT_CHARGE);
         }
     }
@@ -68,11 +65,14 @@ final class ChildSpace {
     /**
      * Returns whether a job may add children now.
      *
+     * @param earlier the number of children in the claim before its last one. A job without an open child may use the last space for
+     *     one child, and for one more with each 1,000 that it has, since each try replays its whole list.
      * @param leads tells what {@link #leads} does, which looks at all older jobs
      */
-    boolean admits(LedgerJob parent, Claim claim, boolean isOneChild, BooleanSupplier leads) {
+    boolean admits(LedgerJob parent, Claim claim, int earlier, BooleanSupplier leads) {
         synchronized (live) {
-            int share = isOneChild && parent.flow().openChildren() == 0
+            int share = earlier <= parent.flow().children().size() / SMALL_FAMILY
+                            && parent.flow().openChildren() == 0
                     ? QueueShares.ONLY_CHILD
                     : QueueShares.OLDEST_FAMILY;
             return fits(QueueShares.ANY_FAMILY, claim) || (fits(share, claim) && leads.getAsBoolean());

@@ -152,7 +152,7 @@ final class ChildSpawner {
     /** Uploads a content, unless the queue has no space even for a record that names it. */
     private boolean upload(String name, JobRequest request) {
         boolean fits =
-                waits.query(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), true, () -> space.leads(job)));
+                waits.query(job -> space.admits(job, new ChildSpace.Claim(1_024, 2_048), 0, () -> space.leads(job)));
         try {
             if (fits) {
                 files.put(
@@ -192,16 +192,18 @@ final class ChildSpawner {
         PendingWrite write = new PendingWrite();
         ChildSpace.Claim claim = ChildSpace.Claim.NONE;
         int bytes = log.writer().sharedBytes();
+        int admitted = 0;
         Map<LedgerJob, Boolean> leads = new HashMap<>();
         for (QueueRecord.Spawn record : records) {
-            ChildSpace.Claim more = claim.with(record);
-            if (!space.admits(job, more, write.size() == 0, () -> leads.computeIfAbsent(job, space::leads))
+            ChildSpace.Claim more = claim.with(record, log.live().state().entryWeight());
+            if (!space.admits(job, more, admitted, () -> leads.computeIfAbsent(job, space::leads))
                     || !write.offerJob(record, bytes, staying.contains(record.name()))) {
                 break;
             }
             write.noting(Optional.ofNullable(digests.get(record.name()))
                     .map(digest -> new ChildRequests.SpawnNote(digest, attempt.token).toNote()));
             claim = more;
+            admitted++;
         }
         if (write.size() == 0) {
             return Optional.empty();

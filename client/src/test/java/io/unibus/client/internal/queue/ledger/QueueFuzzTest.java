@@ -20,6 +20,8 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests damaged batches, states and checkpoints. {@code -Dunibus.fuzz.queue=N} for more than the usual 5,000 cases of each. */
 final class QueueFuzzTest {
@@ -56,10 +58,13 @@ final class QueueFuzzTest {
         assertThat(accepted).isBetween(cases / 20, cases / 2);
     }
 
-    @Test
-    void madeUpStateWithFlowsIsRefusedOrTheRulesWorkOnIt() {
+    @ParameterizedTest
+    @ValueSource(longs = {TestLog.FLOWS, TestLog.SECOND_RULES})
+    void madeUpStateWithFlowsIsRefusedOrTheRulesWorkOnIt(long link) {
         TestLog author = new TestLog();
-        author.link = TestLog.FLOWS;
+        author.link = link;
+        author.write(TestLog.GUEST, TestLog.keyed("key"));
+        author.finish(author.take(1).get(0));
         BinaryId parent = author.run(TestLog.job(1));
         List.of("done", "failed", "running", "waiting")
                 .forEach(name -> author.write(TestLog.CAROL, new QueueRecord.Spawn(parent, 1, name, TestLog.job(1))));
@@ -79,7 +84,7 @@ final class QueueFuzzTest {
                 random -> parse(state, random, TestLog::decode).ifPresent(ledger -> {
                     TestLog log = new TestLog();
                     log.ledger = ledger;
-                    log.link = TestLog.FLOWS;
+                    log.link = link;
                     log.batches = author.batches;
                     goOn(log, random);
                 }));

@@ -42,11 +42,12 @@ final class RandomBatches {
         }
         log.now += oneIn(200) ? TestLog.MAX_AGE : random.nextInt(1_500) - 500;
         WriterId writer = oneIn(20) ? new WriterId(TestLog.BOB.sender(), random.nextInt(1_000)) : oneOf(WRITERS);
+        boolean isGuest = hasSecondRules() && oneIn(20);
         List<QueueRecord> records = new ArrayList<>();
         for (int left = random.nextInt(6); left > 0; left--) {
-            records.add(record(writer));
+            records.add(isGuest && oneIn(2) ? submit("key " + random.nextInt(40)) : record(writer));
         }
-        QueueBatch batch = log.batch(writer, oneOf(List.copyOf(log.state().cuts)), records);
+        QueueBatch batch = log.batch(isGuest ? TestLog.GUEST : writer, oneOf(List.copyOf(log.state().cuts)), records);
         sent.add(batch);
         return batch;
     }
@@ -93,13 +94,14 @@ final class RandomBatches {
         if (job.isUndoing() && oneIn(2)) {
             return new QueueRecord.Undone(job.id(), job.token(), !oneIn(4));
         }
-        return switch (random.nextInt(13)) {
+        return switch (random.nextInt(14)) {
             case 0 -> new QueueRecord.RunNow(job.id());
             case 1 -> new QueueRecord.AcceptPath(job.id());
             case 2 -> new QueueRecord.ForceCancel(job.id());
             case 3 -> new QueueRecord.Pause(oneOf(SERVICES), oneIn(5));
             case 4 -> new QueueRecord.Fail(job.id(), job.token(), "failed", "", false, due(), true);
             case 5 -> new QueueRecord.Undone(job.id(), job.token(), true);
+            case 9 -> new QueueRecord.Wait(job.id(), job.token(), due(), 0, QueueRecord.Wait.STUCK_PREFIX + "why");
             case 6, 7 -> submit("");
             case 8 -> oneIn(10) ? new QueueRecord.ShrinkArchive(random.nextInt(32 << 20)) : archive();
             default -> new QueueRecord.OweUndo(job.id(), job.token());

@@ -23,6 +23,7 @@ import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.client.internal.queue.record.StartLimit;
 import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.queue.record.TenantLimits;
+import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.frame.MessageType;
 import java.util.HexFormat;
 import java.util.List;
@@ -153,12 +154,10 @@ final class SubmitRulesTest {
         assertThat(log.jobsOf(BOB, keyed("order"))).containsExactly(old);
     }
 
-    @Test
-    void queueRefusesAKeyRatherThanForgetAYoungOne() {
-        long limit = log.state().keyLimit();
-        for (int first = 0; first < limit; first += 512) {
+    private void finishKeys(WriterId submitter, long count) {
+        for (int first = 0; first < count; first += 512) {
             log.write(
-                    BOB,
+                    submitter,
                     IntStream.range(first, first + 512)
                             .mapToObj(key -> keyed("k" + key))
                             .toArray(QueueRecord[]::new));
@@ -168,12 +167,54 @@ final class SubmitRulesTest {
                             .map(id -> new QueueRecord.Done(id, 1, CONTENT))
                             .toArray(QueueRecord[]::new));
         }
+    }
 
-        assertThat(log.verdict(BOB, keyed("new"))).isEqualTo(FULL);
-        assertThat(log.verdict(BOB, keyed("k0"))).isEqualTo(DUPLICATE);
-        assertThat(log.verdict(BOB, job(1))).isEqualTo(APPLIED);
+    @Test
+    void queueRefusesAKeyRatherThanForgetAYoungOneAndStillTakesOtherJobs() {
+        finishKeys(BOB, log.state().keyLimit());
+
+        assertThat(log.write(BOB, keyed("new"), keyed("k0"), job(1), keyed("next"))
+                        .verdicts())
+                .map(RecordVerdict::kind)
+                .containsExactly(FULL, DUPLICATE, APPLIED, FULL);
         log.now += TestLog.MAX_AGE;
         assertThat(log.verdict(BOB, keyed("new"))).isEqualTo(APPLIED);
+    }
+
+    @Test
+    void guestsLeaveHalfOfTheKeysToTheTeam() {
+        finishKeys(GUEST, log.state().keyLimit());
+        log.restart();
+
+        assertThat(log.state().keyCount()).isEqualTo(log.state().keyLimit() / 2);
+        assertThat(log.verdict(GUEST, keyed("new"))).isEqualTo(FULL);
+        assertThat(log.verdict(GUEST, keyed("k0"))).isEqualTo(DUPLICATE);
+        assertThat(log.verdict(BOB, keyed("order"))).isEqualTo(APPLIED);
+        log.now += TestLog.MAX_AGE;
+        assertThat(log.verdict(GUEST, keyed("new"))).isEqualTo(APPLIED);
+    }
+
+    @Test
+    void doneKeysOfTheFirstRulesKeepNoGuestOut() {
+        log.link = TestLog.FLOWS;
+        finishKeys(BOB, log.state().guestKeyLimit());
+        log.link = TestLog.SECOND_RULES;
+
+        assertThat(log.verdict(GUEST, keyed("new"))).isEqualTo(APPLIED);
+    }
+
+    @Test
+    void upgradeMakesTheEntriesOfChildrenLighter() {
+        log.link = TestLog.FLOWS;
+        BinaryId parent = log.run(job(1));
+        log.write(CAROL, new QueueRecord.Spawn(parent, 1, "child", job(1)));
+        long before = log.state().space.weight();
+        log.link = TestLog.SECOND_RULES;
+        log.write(BOB);
+
+        assertThat(log.state().space.weight()).isEqualTo(before - 128);
+        log.restart();
+        assertThat(log.state().space.weight()).isEqualTo(before - 128);
     }
 
     @Test
@@ -210,6 +251,36 @@ final class SubmitRulesTest {
         assertThat(log.take(1)).containsExactly(id);
         assertThat(log.get(id).mayDiverge()).isTrue();
         log.write(CAROL, new QueueRecord.Step(id, 2, "new", CONTENT));
+        assertThat(log.get(id).mayDiverge()).isFalse();
+    }
+
+    private BinaryId stuckAndTriedAgain() {
+        BinaryId id = log.run(job(1));
+        log.write(CAROL, new QueueRecord.Wait(id, 1, 0, 0, "stuck why"));
+        log.take(1);
+        log.restart();
+        assertThat(log.get(id).isStuck()).isTrue();
+        log.write(ALICE, new QueueRecord.AcceptPath(id));
+        return id;
+    }
+
+    @Test
+    void pathThatIsAcceptedDuringARunServesTheNextOneAtOnce() {
+        BinaryId id = stuckAndTriedAgain();
+        log.write(CAROL, new QueueRecord.Wait(id, 2, log.now + 60_000, 0, "stuck why"));
+
+        assertThat(log.take(1)).containsExactly(id);
+        assertThat(log.get(id).mayDiverge()).isTrue();
+    }
+
+    @Test
+    void runThatGoesOnIsNotStuckAndVoidsTheAcceptance() {
+        BinaryId id = stuckAndTriedAgain();
+        log.write(CAROL, new QueueRecord.Step(id, 2, "next", CONTENT));
+        assertThat(log.get(id).isStuck()).isFalse();
+        log.write(CAROL, new QueueRecord.Release(id, 2, 0));
+        log.take(1);
+
         assertThat(log.get(id).mayDiverge()).isFalse();
     }
 

@@ -14,8 +14,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a job with undos ends only after them, and never goes forward once it has undone a step. */
@@ -168,6 +173,68 @@ final class UndoRulesTest {
     }
 
     @Test
+    void jobWithoutUndosEndsAtOnceUnlessAnAncestorWaitsForItsOpenChildren() {
+        BinaryId root = log.run(job(1));
+        BinaryId child = owing(runChildOf(root));
+        sleep(root);
+        log.write(BOB, new QueueRecord.Cancel(root));
+        assertThat(log.state().jobs()).map(LedgerJob::id).containsExactly(child);
+        sleep(child);
+        undo(child, true);
+
+        BinaryId owes = owing(log.run(job(1)));
+        BinaryId middle = runChildOf(owes);
+        List.of(runChildOf(middle), middle).forEach(this::sleep);
+        log.write(BOB, new QueueRecord.Cancel(middle));
+        assertThat(log.state().jobs()).map(LedgerJob::id).containsExactly(owes);
+    }
+
+    @Test
+    void randomFamiliesUndoFromTheirLeavesUp() {
+        Random random = new Random(1);
+        for (int round = 0; round < 200; round++) {
+            Map<BinaryId, List<BinaryId>> lines = new LinkedHashMap<>();
+            BinaryId root = log.run(job(1));
+            grow(List.of(root), lines, random);
+            List<BinaryId> family = List.copyOf(lines.keySet());
+            family.stream().filter(any -> random.nextBoolean()).forEach(this::owing);
+            family.stream().filter(any -> random.nextBoolean()).forEach(this::sleep);
+            Set<BinaryId> owed =
+                    family.stream().filter(id -> log.get(id).hasUndos()).collect(Collectors.toSet());
+            BinaryId some = family.get(random.nextInt(family.size()));
+            log.fail(some, 0);
+            log.write(BOB, new QueueRecord.Cancel(root));
+
+            while (log.state().jobs().stream().anyMatch(LedgerJob::isOpen)) {
+                log.take(100);
+                List<LedgerJob> held = List.copyOf(log.state().writer(CAROL).held());
+                LedgerJob job = held.get(random.nextInt(held.size()));
+                boolean undoes = job.isUndoing() && job.flow().openChildren() == 0;
+                if (undoes && owed.remove(job.id())) {
+                    assertThat(owed).map(lines::get).noneMatch(line -> line.contains(job.id()));
+                }
+                log.write(
+                        CAROL,
+                        undoes
+                                ? new QueueRecord.Undone(job.id(), job.token(), random.nextBoolean())
+                                : new QueueRecord.Release(job.id(), job.token(), 0));
+            }
+            assertThat(owed).isEmpty();
+            log.write(BOB, new QueueRecord.Forget(root));
+        }
+    }
+
+    /** Spawns and starts the descendants of a job, and notes the line from the root to each. */
+    private void grow(List<BinaryId> line, Map<BinaryId, List<BinaryId>> lines, Random random) {
+        BinaryId parent = line.get(line.size() - 1);
+        lines.put(parent, line);
+        for (int left = line.size() < 5 ? random.nextInt(3) : 0; left > 0; left--) {
+            log.write(CAROL, new QueueRecord.Spawn(parent, 1, "child " + left, job(1)));
+            grow(Stream.concat(line.stream(), log.take(1).stream()).toList(), lines, random);
+        }
+    }
+
+    @Test
     void randomLogsUndoWhatTheyOweAndPinTheRules() {
         RandomBatches batches = new RandomBatches(log, new Random(1));
         List<LedgerJob> ended = new ArrayList<>();
@@ -181,6 +248,6 @@ final class UndoRulesTest {
                         .map(job -> job.undo().stage()))
                 .containsOnly(JobUndo.Stage.NONE, JobUndo.Stage.SKIPPED, JobUndo.Stage.FINISHED);
         log.sweep();
-        assertThat(log.state().lastCut().id().toString()).isEqualTo("313deed7415edc263dfa07c8a988a6c6");
+        assertThat(log.state().lastCut().id().toString()).isEqualTo("e4826134c47a22eb79cc66bd125116f9");
     }
 }
