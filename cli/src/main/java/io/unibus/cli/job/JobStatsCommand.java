@@ -20,7 +20,8 @@ import picocli.CommandLine.ParameterException;
                 "Count the jobs of each service, and show why they wait, what holds the space, and how long ended jobs stay.",
         footer = {"", "Examples:", "  unibus job stats team.jobs", "  unibus job stats team.jobs --prometheus"})
 final class JobStatsCommand extends JobRoomCommand {
-    private static final double NEARLY_FULL = 0.8;
+    /** Early enough for one who looks once a day at a queue that takes four days to fill. */
+    private static final double NEARLY_FULL = 0.7;
 
     @Option(names = "--prometheus", description = "Print the text format of Prometheus.")
     private boolean prometheus;
