@@ -23,6 +23,7 @@ test('a job of a queue keeps its options', async () => {
   assert.equal((await mine.jobs({ phases: ['cancelled'], limit: 1 }))[0]?.id, job.id);
   await assert.rejects(mine.submit('later', '', { at: new Date('soon') }), RangeError);
   await assert.rejects(mine.submit('later', '', { delayMs: Number.NaN }), RangeError);
+  await assert.rejects(mine.submit('later', '', { delay: 5000 } as object), /no option delay: give delayMs/);
 });
 
 test('Infinity asks for the most attempts and the longest times, not for the defaults', async () => {

@@ -485,8 +485,8 @@ class JobInfo:
     cancelled_by_name: str | None = None
     replaced_by: str | None = None
     """The id of the job that has taken its place."""
-    undo: Literal["undoing", "undone", "failed"] | None = None
-    """How far the undos of its steps are, once they have begun."""
+    undo: Literal["undoing", "undone", "failed", "skipped"] | None = None
+    """How far the undos of its steps are, once they have begun or a forced cancel has skipped them."""
     child_counts: ChildCounts = ChildCounts()
 
 

@@ -122,7 +122,7 @@ def instant(name: str, moment: datetime | None) -> str | None:
     if moment is None:
         return None
     if not isinstance(moment, datetime) or moment.utcoffset() is None:
-        raise ValueError(f"`{name}` must be a datetime with a time zone, not {moment!r}: for local time, call its astimezone()")
+        raise ValueError(f"`{name}` must be a datetime with a time zone, such as datetime.now().astimezone(), not {moment!r}")
     return moment.astimezone(timezone.utc).isoformat()
 
 

@@ -143,6 +143,9 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
             if (now.replacedBy().isPresent()) {
                 throw refusal(job, "cancel job " + now.replacedBy().get() + ", which has taken its place");
             }
+            if (now.undo().equals(Optional.of(UndoState.FAILED))) {
+                return outcomeOf(job, now, UndoState.FAILED);
+            }
             if (now.phase() != JobPhase.CANCELLED && (!isAccepted || now.phase() == JobPhase.DONE)) {
                 throw refusal(job, "it has ended before it could be cancelled");
             }
@@ -161,7 +164,12 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
             return switch (undo) {
                 case UNDOING -> cause + ", and a worker now undoes its steps";
                 case UNDONE -> cause + ", and its steps are undone";
-                case FAILED -> throw refusal(job, commandText("retry", job.id()) + " goes on undoing");
+                case SKIPPED -> cause + ", and its undos are skipped";
+                case FAILED ->
+                    throw refusal(
+                            job,
+                            commandText("retry", job.id()) + " goes on undoing, and " + commandText("forget", job.id())
+                                    + " gives that up");
             };
         }
     }

@@ -52,7 +52,9 @@ public interface JobDetails {
         /** It has undone its steps, and never runs again. */
         UNDONE,
         /** An undo has failed for good. A retry goes on undoing. */
-        FAILED
+        FAILED,
+        /** It was cancelled by force, so whatever it had yet to undo stays done. */
+        SKIPPED
     }
 
     JobInfo info();

@@ -22,6 +22,7 @@ const UNDO_WORDS = {
   undoing: 'A worker must undo its steps before it ends.',
   undone: 'Its steps are undone, and it never runs again.',
   failed: 'An undo has failed. A retry goes on undoing.',
+  skipped: 'It was cancelled by force, which skips all undos that have not run.',
 };
 
 /** @param {FailedAttempt | undefined} error */

@@ -15,7 +15,7 @@
  *   due_at?: string, ended_at?: string, cancelling?: boolean, progress?: string, steps?: string[], errors?: FailedAttempt[],
  *   parent?: string, children?: ChildInfo[], child_counts?: ChildCounts, child_phases?: Record<string, number>, signals?: SignalInfo[],
  *   waits_for?: string, awaited_signal?: string, stuck?: string, cancelled_by?: string, replaced_by?: string,
- *   undo?: 'undoing' | 'undone' | 'failed' }} Job
+ *   undo?: 'undoing' | 'undone' | 'failed' | 'skipped' }} Job
  * @typedef {{ open: number, done: number, failed: number, total: number }} ChildCounts
  * @typedef {{ name: string, id: string, phase: string, error?: string }} ChildInfo
  * @typedef {{ id: string, job: string, service: string, name: string, text: string, choices: string[], allow: string[],

@@ -3009,6 +3009,7 @@ components:
           - undoing
           - undone
           - failed
+          - skipped
         cursor:
           type: string
     FoundJobs:
@@ -3394,6 +3395,7 @@ components:
           - undoing
           - undone
           - failed
+          - skipped
     JobContent:
       type: object
       required:

@@ -188,6 +188,7 @@ final class TeamCommandsIT {
         assertThat(run("job show shop " + single.id(), 0)).contains("STATE waiting (undoing)", "CANCELLED BY Bob");
         assertThat(run("job cancel shop --force " + forced.id(), 0))
                 .endsWith("is cancelled, and its undos are skipped");
+        assertThat(run("job show shop " + forced.id(), 0)).contains("UNDO it was cancelled by force");
         assertThat(run("job cancel shop --service order --yes", 0)).contains("a worker now undoes: 1");
         assertThat(run("job retry shop " + failing.id(), 1)).contains("(job-undone)");
         assertThat(run("job retry shop --service order", 1)).contains("1 job is left out: a job that has undone");

@@ -61,7 +61,7 @@ final class ObstacleRules {
             return service.pause()
                     .map(pause -> obstacle(
                             Kind.PAUSED,
-                            nameOf(pause.member()) + " has paused " + name + ", which `unibus job resume` ends"));
+                            nameOf(pause.member()) + " has paused " + name + ", until a manager resumes it"));
         }
         Optional<LedgerJob> ahead = service.aheadOf(job);
         if (ahead.isPresent()) {

@@ -204,7 +204,8 @@ final class QueueViews {
 
     private static Optional<JobDetails.UndoState> undoOf(LedgerJob job) {
         return switch (job.undo().stage()) {
-            case NONE, OWED, SKIPPED -> Optional.empty();
+            case NONE, OWED -> Optional.empty();
+            case SKIPPED -> Optional.of(JobDetails.UndoState.SKIPPED);
             case BEGUN -> Optional.of(job.isOpen() ? JobDetails.UndoState.UNDOING : JobDetails.UndoState.FAILED);
             case FINISHED -> Optional.of(JobDetails.UndoState.UNDONE);
         };
