@@ -355,6 +355,15 @@ final class Cluster {
         running.forEach(node -> node.process().awaitStopped());
     }
 
+    /** Stops the nodes, starts them without their data, and imports a snapshot. */
+    void restoreOnEmptyDisks(String snapshot) {
+        Timeline.print("restoring a backup on empty disks");
+        stop();
+        nodes.forEach(ClusterNode::wipeData);
+        start();
+        awaitReady().operate(node(1), "snapshot", "import", snapshot);
+    }
+
     /** Adds an admin through the first node that runs, with the command that an operator uses on its host. */
     void addAdmin(Endpoint endpoint) {
         ClusterNode node =

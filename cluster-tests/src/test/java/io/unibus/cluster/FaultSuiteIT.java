@@ -99,13 +99,9 @@ final class FaultSuiteIT {
     }
 
     private void restoreOnEmptyDisks(Cluster cluster) {
-        Timeline.print("restoring a backup on empty disks");
         String backup = scenario.directory("backup.unibus").toString();
         cluster.operate(cluster.node(1), "snapshot", "export", backup);
-        cluster.stop();
-        cluster.nodes().forEach(ClusterNode::wipeData);
-        cluster.start();
-        cluster.awaitReady().operate(cluster.node(1), "snapshot", "import", backup);
+        cluster.restoreOnEmptyDisks(backup);
     }
 
     private void strike(FaultKind kind, ClusterNode victim, Workload workload, PeerWorkload peers) {

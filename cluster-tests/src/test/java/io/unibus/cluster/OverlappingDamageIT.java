@@ -308,12 +308,8 @@ final class OverlappingDamageIT {
     private void damage(ClusterNode node, DiskHarm.Way way) throws IOException {
         assertThat(StoredRecord.nearest(folderOf(node), 4).orElseThrow().damage(way, new Random(1)))
                 .isTrue();
-        if (way == DiskHarm.Way.FLIP
-                && !node.isRunning()) { // only a running node finds a flip, so leave its finding as 0.4 does
-            Files.writeString(node.dataDirectory().resolve("jetstream/damage.json"), """
-                    {"format_version":1,"streams":[{"stream":"ROOM_%s","found_at":"2026-12-30T10:00:00Z","phase":"damaged",
-                     "faults":[{"text":"a record in block 1 has a wrong checksum or length","first":4,"last":4}]}]}
-                    """.formatted(room));
+        if (way == DiskHarm.Way.FLIP && !node.isRunning()) {
+            DamageReports.noteFlip(node, "ROOM_" + room, 4);
         }
     }
 

@@ -18,7 +18,7 @@ final class FileSweep {
     /** After this time, all nodes have seen that a file was freed, and late chunks have arrived. */
     private static final Duration FREED_LIFETIME = Duration.ofMinutes(2);
 
-    private static final Duration HELD_PERIOD = Duration.ofSeconds(15);
+    private static final Duration HELD_PERIOD = HeldFileSweep.GRACE.dividedBy(20);
 
     private final Store store;
     private final FileStreams storage;

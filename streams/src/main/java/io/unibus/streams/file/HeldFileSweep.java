@@ -20,11 +20,12 @@ import org.slf4j.LoggerFactory;
 
 /** Deletes the held files that their queues no longer need. Any doubt keeps a file, and its grace begins anew. Not thread-safe. */
 final class HeldFileSweep {
-    /** Gives slow readers time, and members the time to answer a false checkpoint with the right one. */
-    static final Duration GRACE = Duration.ofMinutes(5);
+    /** Gives slow readers time, and members the time to answer a false checkpoint with the right one. Tests shorten it. */
+    static final Duration GRACE = Duration.ofMillis(
+            Long.getLong("unibus.files.grace-millis", Duration.ofMinutes(5).toMillis()));
 
     /** After this time, a sender that has not attached its file is taken to have died. */
-    private static final Duration ATTACH_AFTER = Duration.ofHours(1);
+    private static final Duration ATTACH_AFTER = GRACE.multipliedBy(12);
 
     private static final Logger log = LoggerFactory.getLogger(HeldFileSweep.class);
 
