@@ -224,6 +224,28 @@ final class OldHostsTest {
         assertThat(written).containsExactly(1);
     }
 
+    @Test
+    void clientSendsNothingUntilItHasStoredARestore() {
+        hosts.put(1, ORIGINAL);
+        ClusterHttp running = start(1);
+        running.get("/nodes");
+        hosts.put(1, RESTORED);
+        folder.change("generations", before -> Optional.of(new byte[] {'?'})); // so each change of it fails
+
+        assertThatExceptionOfType(StateDirectoryException.class)
+                .isThrownBy(() -> running.get("/nodes"))
+                .withMessageContaining("cannot store that the nodes were restored");
+        assertThatExceptionOfType(StateDirectoryException.class).isThrownBy(() -> running.post("/rooms"));
+        assertThat(written).isEmpty();
+
+        folder.change("generations", before -> Optional.empty());
+        running.post("/rooms");
+        hosts.put(1, ORIGINAL);
+
+        requireRefusal(start(1));
+        assertThat(written).containsExactly(1);
+    }
+
     private static void requireRefusal(ClusterHttp http) {
         assertThatExceptionOfType(UnreachableException.class)
                 .isThrownBy(() -> http.post("/rooms"))

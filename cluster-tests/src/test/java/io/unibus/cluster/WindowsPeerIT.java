@@ -73,10 +73,7 @@ final class WindowsPeerIT {
 
         assertThat(refusal(windows.java("-jar", jar, "send", "team", "日本語"))).contains("code page");
         assertThat(refusal(windows.java("-jar", jar, "send", "team", "*.txt"))).contains("wildcard");
-        Unibus.Result plain =
-                scenario.unibus().run(windows.java("-jar", jar, "send", "team", "2 * 3"), HangLimit.DURATION);
-        assertThat(plain.exitCode()).as(plain.errors()).isZero();
-        assertThat(plain.errors()).contains("may have removed accents");
+        assertThat(refusal(windows.java("-jar", jar, "send", "team", "2 * 3"))).contains("may have removed accents");
     }
 
     @Test

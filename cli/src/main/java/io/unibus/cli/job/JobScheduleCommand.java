@@ -1,8 +1,8 @@
 package io.unibus.cli.job;
 
 import io.unibus.cli.job.table.JobCells;
-import io.unibus.cli.options.EmptyOption;
 import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.options.OptionalContent;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.ControlPlaneClient;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
             "Store a schedule that creates a job at each time that --cron selects. It replaces a"
                     + " schedule with the same name.",
             "",
-            "The body is TEXT, or else standard input unless that is a terminal. If several of these"
+            "The body is TEXT, or standard input with --stdin, or else empty. If several of these"
                     + " times pass while no worker is running, only one job is created for them."
         },
         footer = {
@@ -74,7 +74,7 @@ final class JobScheduleCommand extends JobRoomCommand {
     private IfBusy ifBusy = IfBusy.WAIT;
 
     @Mixin
-    private final EmptyOption empty = new EmptyOption();
+    private final OptionalContent optional = new OptionalContent();
 
     @Mixin
     private final JobOptions jobOptions = new JobOptions();
@@ -85,11 +85,11 @@ final class JobScheduleCommand extends JobRoomCommand {
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
         JobRequest bare = jobOptions.requestTo(service).ifBusy(ifBusy);
-        if (empty.appliesTo(words)) {
+        if (optional.isAbsent(words)) {
             store(identity, bare);
         } else {
             JobOptions.withBody(bare, words, err(), request -> {
-                empty.checkInput(words, request.content().size());
+                optional.checkInput(words, request.content().size());
                 store(identity, request);
             });
         }

@@ -3,6 +3,7 @@ package io.unibus.cli.options;
 import io.unibus.cli.program.ProcessArguments;
 import io.unibus.cli.terminal.InheritedInput;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -12,7 +13,7 @@ import picocli.CommandLine.ParseResult;
 public final class TextOrInput {
     private TextOrInput() {}
 
-    /** Refuses a command that would ignore its own input, or take that of a loop. */
+    /** Refuses a command that would ignore its own input, take that of a loop, or send a changed text. */
     public static void check(ParseResult parsed) {
         if (parsed.isUsageHelpRequested()) {
             return;
@@ -47,7 +48,10 @@ public final class TextOrInput {
             throw new ParameterException(
                     command, "both TEXT and standard input are given: leave out TEXT, or add </dev/null");
         }
-        ProcessArguments.doubt().ifPresent(doubt -> warn(command, doubt));
+        Optional<String> doubt = ProcessArguments.doubt();
+        if (doubt.isPresent()) {
+            throw new ParameterException(command, doubt.get());
+        }
     }
 
     /** Returns whether there is input, or a program that may still write some, that belongs neither to a loop nor to a handler. */
@@ -64,16 +68,11 @@ public final class TextOrInput {
 
     /** Returns whether an option says where the content comes from. */
     private static boolean namesSource(ParseResult parsed) {
-        return Stream.of("--file", "--lines", "--empty").anyMatch(parsed::hasMatchedOption);
+        return Stream.of("--file", "--lines", "--empty", "--stdin").anyMatch(parsed::hasMatchedOption);
     }
 
     /** Returns whether this is part of a script under {@code unibus serve}, all of whose commands inherit its request. */
     private static boolean isInHandler() {
         return System.getenv("CALL_SERVICE") != null;
-    }
-
-    static void warn(CommandLine command, String message) {
-        command.getErr().println("unibus: " + message);
-        command.getErr().flush();
     }
 }

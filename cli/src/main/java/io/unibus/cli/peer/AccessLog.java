@@ -1,5 +1,6 @@
 package io.unibus.cli.peer;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
@@ -25,7 +26,7 @@ import java.util.function.Consumer;
 
 /**
  * Appends a line of JSON to a file for each call or job that starts, ends or is refused. It opens the file for each line, so that
- * the file can be rotated. Thread-safe.
+ * the file can be rotated. No call or job starts without its line. Thread-safe.
  */
 public final class AccessLog implements OperationHook {
     /** A caller can ask for a service of any name. */
@@ -36,6 +37,10 @@ public final class AccessLog implements OperationHook {
 
     @GuardedBy("this")
     private boolean isFailing;
+
+    /** True if the file ends in a part of a line. */
+    @GuardedBy("this")
+    private boolean isTorn;
 
     private AccessLog(Path file, Consumer<String> operator) {
         this.file = file;
@@ -59,7 +64,11 @@ public final class AccessLog implements OperationHook {
     @Override
     public EndListener begin(BusOperation operation) {
         long start = System.nanoTime();
-        write(operation, "started", json -> {});
+        if (!write(operation, "started", json -> {})) {
+            throw new CallException(
+                    CallException.FAILED,
+                    "the service cannot write its access log, so it has started nothing: tell its operator");
+        }
         return failure -> write(
                 operation,
                 failure.map(AccessLog::outcomeOf).orElse("ok"),
@@ -86,17 +95,20 @@ public final class AccessLog implements OperationHook {
                 : CallException.FAILED;
     }
 
-    private void write(BusOperation operation, String outcome, Consumer<JsonWriter> more) {
-        operation
+    /** Returns false if an incoming operation has got no line. */
+    @CanIgnoreReturnValue
+    private boolean write(BusOperation operation, String outcome, Consumer<JsonWriter> more) {
+        return operation
                 .peer()
-                .ifPresent(caller ->
-                        write(operation.room(), operation.service(), caller, outcome, more.andThen(json -> {
-                            operation.jobId().ifPresent(id -> json.field("job", id));
-                            operation.attempt().ifPresent(attempt -> json.field("attempt", attempt));
-                        })));
+                .map(caller -> write(operation.room(), operation.service(), caller, outcome, more.andThen(json -> {
+                    operation.jobId().ifPresent(id -> json.field("job", id));
+                    operation.attempt().ifPresent(attempt -> json.field("attempt", attempt));
+                })))
+                .orElse(true);
     }
 
-    private synchronized void write(
+    @CanIgnoreReturnValue
+    private synchronized boolean write(
             Subject room, String service, Endpoint caller, String outcome, Consumer<JsonWriter> more) {
         byte[] line = JsonWriter.object(json -> {
             json.field("time", Instant.now().truncatedTo(ChronoUnit.MILLIS));
@@ -106,15 +118,19 @@ public final class AccessLog implements OperationHook {
             json.field("outcome", outcome);
             more.accept(json);
         });
+        long length = file.toFile().length();
         try {
-            append(PrintableText.ofJson(line) + "\n");
+            append((isTorn && length > 0 ? "\n" : "") + PrintableText.ofJson(line) + "\n");
             isFailing = false;
+            isTorn = false;
         } catch (IOException e) {
             if (!isFailing) {
-                operator.accept(describe(e) + ": calls are served without a line until it can be written again");
+                operator.accept(describe(e) + ": new calls and jobs fail until it can be written again");
             }
             isFailing = true;
+            isTorn |= file.toFile().length() > length;
         }
+        return !isFailing;
     }
 
     /** Uses no channel, which the interrupt of a cancelled handler would close. */

@@ -63,13 +63,13 @@ public final class ProcessArguments {
         }
     }
 
-    /** Returns the warning of a change that leaves no sign: Windows may put a similar letter for one that its code page lacks. */
+    /** Returns why TEXT is refused, if a change would leave no sign: Windows may put a similar letter for one that its code page lacks. */
     public static Optional<String> doubt() {
         return OperatingSystem.isUnix()
                         || hasUnicodeArguments()
                         || javaCommand().contains(ENCODED)
                 ? Optional.empty()
-                : Optional.of("Java on Windows may have removed accents from TEXT: " + ADVICE);
+                : Optional.of("Java on Windows may have removed accents from TEXT, so nothing was done: " + ADVICE);
     }
 
     /** Returns the jar and its arguments before wildcards were expanded. */

@@ -8,12 +8,10 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /** The standard input that this process has got, whether or not it was meant for it. */
 public final class InheritedInput {
     private static final Path PATH = Path.of("/dev/fd/0");
-    private static final Pattern SHELL = Pattern.compile(".*/((a|ba|da|k|z)?sh|busybox)");
     private static final FileInputStream UNBUFFERED = new FileInputStream(FileDescriptor.in);
 
     private InheritedInput() {}
@@ -53,15 +51,6 @@ public final class InheritedInput {
         return pipe().flatMap(
                         own -> parent().flatMap(parent -> fileOf(parent, 0)).map(file -> !file.equals(own)))
                 .orElse(false);
-    }
-
-    /** Returns whether it is a pipe that the shell which has started this process reads too. Only Linux tells that. */
-    public static boolean isPipeOfShell() {
-        return pipe().isPresent()
-                && parent().filter(parent -> fileOf(parent, 0).equals(pipe()))
-                        .flatMap(parent -> parent.info().command())
-                        .filter(SHELL.asMatchPredicate())
-                        .isPresent();
     }
 
     /**

@@ -38,6 +38,24 @@ final class AccessLogIT {
         }
     }
 
+    @Test
+    void noCallStartsWithoutItsLine(@TempDir Path directory) throws Exception {
+        Path log = directory.resolve("access.log");
+        Path effect = directory.resolve("effect");
+        try (ServiceScene scene = new ServiceScene()) {
+            scene.serve("act", "--access-log " + log, "touch " + effect);
+            Files.delete(log);
+            Files.createDirectory(log);
+
+            assertThat(scene.run("alice", "call team act now").err()).contains("cannot write its access log");
+            assertThat(effect).doesNotExist();
+
+            Files.delete(log);
+            assertThat(scene.run("alice", "call team act now").exitCode()).isZero();
+            assertThat(linesOf(log, scene)).containsExactly("team act Alice started", "team act Alice ok");
+        }
+    }
+
     private static List<String> linesOf(Path log, ServiceScene scene) throws IOException {
         ChainState room = scene.alice.verify().orElseThrow().state();
         return Files.readAllLines(log).stream()

@@ -338,7 +338,7 @@ final class FlowCommandsIT {
     }
 
     @Test
-    void doubtfulInputIsRefusedOrReported(@TempDir Path directory) throws Exception {
+    void doubtfulInputIsRefused(@TempDir Path directory) throws Exception {
         String file = " <'" + Files.writeString(directory.resolve("input"), "one\ntwo\n") + "'";
         String signal = "job signal flows " + jobs.submit("absent", "").id();
 
@@ -366,7 +366,9 @@ final class FlowCommandsIT {
         assertThat(inShell("echo request | CALL_SERVICE=s \"${words[@]}\" text", "value put flows in"))
                 .doesNotContain("unibus:");
         assertThat(inShell("run alice" + file + "; :", "peers")).doesNotContain("both TEXT and");
-        assertThat(inShell("{ run a --empty; run b; }" + file, signal)).containsSubsequence("'a'", "took 8 bytes");
+        assertThat(inShell("{ run a --empty; run b; echo $?; cat; }" + file, signal))
+                .containsSubsequence("'a'", "give --stdin")
+                .endsWith("2\none\ntwo\n");
     }
 
     @Test
@@ -398,9 +400,10 @@ final class FlowCommandsIT {
         assertThat(inShell("printf 'a\\nb\\n' | while read l; do run $l || exit; done", put))
                 .doesNotContain("unibus:");
         assertThat(inShell("printf 'a\\nb\\n' | { read l; run $l; echo $?; run $l --empty; cat; }", signal))
-                .containsSubsequence("that of the shell", "2\n", "has your signal 'a'")
+                .containsSubsequence("that of a loop", "2\n", "has your signal 'a'")
                 .endsWith("b\n");
-        assertThat(inShell("echo yes | { cat | \"${words[@]}\" c; }", signal)).contains("took 4 bytes");
+        assertThat(inShell("echo yes | run c --stdin; run c $'yes\\n' </dev/null; :", signal))
+                .containsSubsequence("has your signal 'c'", "has your signal 'c' already"); // so the content is equal
     }
 
     /** Returns all that a script prints in which {@code run} stands for a command. */

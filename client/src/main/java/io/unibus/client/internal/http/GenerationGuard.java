@@ -10,7 +10,9 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 
 /** Remembers the restores that a client has seen, and refuses the hosts with older data. Thread-safe. */
@@ -25,6 +27,9 @@ final class GenerationGuard {
     /** By installation. Has none that was never restored. */
     @GuardedBy("this")
     private final Map<String, SeenGeneration> seen = new HashMap<>();
+
+    /** The sightings that the memory does not have yet. */
+    private final Queue<SeenGeneration> unsaved = new ConcurrentLinkedQueue<>();
 
     /** The cause that marks a refusal. */
     private static final class OldHostException extends Exception {
@@ -130,9 +135,18 @@ final class GenerationGuard {
         boolean isInFuture = Generation.isInFuture(told.number(), clock.instant());
         long before = newest();
         add(new SeenGeneration(isInFuture ? new Generation(told.installation(), 1) : told, nodes))
-                .ifPresent(memory::keep);
+                .ifPresent(unsaved::add);
         if (newest() != before) {
             onNewer.run();
+        }
+        save();
+    }
+
+    /** Stores all sightings, or throws. No request may go out before that, since a restart would forget them. */
+    void save() {
+        for (SeenGeneration sighting : unsaved) {
+            memory.keep(sighting);
+            unsaved.remove(sighting);
         }
     }
 

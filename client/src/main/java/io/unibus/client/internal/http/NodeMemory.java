@@ -4,7 +4,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 
-/** Keeps what a client has learned of the nodes for its next start. It never fails, since the user's URLs suffice. */
+/** Keeps what a client has learned of the nodes for its next start. Only generations can fail, since the user's URLs suffice. */
 public interface NodeMemory {
     /** The most generations that are kept, since a node can make up installations. */
     int MAX_GENERATIONS = 16;

@@ -3,7 +3,6 @@ package io.unibus.client.internal.state;
 import io.unibus.client.StateDirectoryException;
 import io.unibus.client.internal.http.NodeMemory;
 import io.unibus.client.internal.http.SeenGeneration;
-import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.Generation;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
@@ -74,7 +73,10 @@ final class SeenGenerations {
         try {
             folder.change(DOCUMENT, before -> Optional.of(with(entriesIn(before), seen)));
         } catch (StateDirectoryException e) {
-            ClientLog.warn("after a restart, this peer may not know that the nodes were restored: {0}", e.getMessage());
+            throw new StateDirectoryException(
+                    "this peer cannot store that the nodes were restored, and could go back to their old hosts: make "
+                            + place() + " writable. Its last request may have been carried out. " + e.getMessage(),
+                    e);
         }
     }
 
