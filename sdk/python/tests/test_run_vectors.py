@@ -265,7 +265,9 @@ async def play(vector: Json, clock: VirtualTime) -> list[list[str]]:
     for number, run in enumerate(vector["runs"], 1):
         queue.steps.update({name: unibus.Content(name.encode(), "text/plain") for name in run.get("steps", [])})
         queue.events += (RunEvent(**event) for event in run.get("past", []))
-        traces.append(await Run(queue, number, vector["handler"]).trace())
+        played = Run(queue, number, vector["handler"])
+        played.host.past.may_diverge = run.get("accepted", False)
+        traces.append(await played.trace())
     return traces
 
 

@@ -137,6 +137,25 @@ class StepsTest(Test):
         self.assertEqual(fake.steps, {"pay": "paid", "upload": "sent"})
         self.assertIn("waits for its step 'upload'", logs.output[0])
 
+    def test_success_waits_for_the_step_of_another_thread(self) -> None:
+        def upload() -> str:
+            begun.set()
+            asyncio.run(eventually(lambda: any("waits for its step 'upload'" in line for line in logs.output)))
+            return "sent"
+
+        def handler(job: sync.IncomingJob) -> None:
+            pool.submit(job.step, "upload", upload)
+            begun.wait(TIMEOUT)
+
+        fake, begun = FakeJob(""), threading.Event()
+        with (
+            patch("unibus._steps.FINISH_SECONDS", 0.01),
+            self.assertLogs("unibus") as logs,
+            concurrent.futures.ThreadPoolExecutor() as pool,
+        ):
+            fake.run_sync(handler)
+            self.assertEqual(fake.steps, {"upload": "sent"})
+
     def test_handler_gets_no_value_that_another_thread_had_inside_a_skipped_step(self) -> None:
         def handler(job: sync.IncomingJob, naps_between: bool) -> None:
             job.step("order", lambda: pool.submit(job.step, "send", lambda: "confirmation").result())

@@ -2,6 +2,7 @@
 
 import { PermanentError, RetryAfterError } from './errors.js';
 import { wrongArgument } from './failures.js';
+import { StepPromise, type StepUse } from './run/awaits.js';
 import type { Poll } from './run/host.js';
 import type { RunOperation } from './run/operation.js';
 import type { StepRun, ValueStore } from './run/run.js';
@@ -110,26 +111,31 @@ export function stepsOf(queue: StepStore, currentRun: () => StepRun): JobSteps {
     if (!isDuration(durationMs)) throw wrongArgument(new RangeError(`The sleep '${name}' cannot last ${durationMs} ms`));
     await currentRun().wait(name, 'sleep', (stored) => queue.sleep(stored, Math.ceil(durationMs)));
   };
+  const step = async <T>(name: string, work: Work, options: AnyStepOptions<T>, use: StepUse) => {
+    if (typeof work !== 'function')
+      throw wrongArgument(new TypeError(`The step '${name}' needs a function, not its result: write () => ...`));
+    checkOptions(options);
+    const { undo, type, attempts, backoffMs } = options;
+    const [run, tries] = [currentRun(), new StepTries(options.attempts, options.backoffMs)];
+    const tryOnce = async (step: RunOperation) => {
+      const found = await findOutcome(run, step, options.type);
+      if (!found) return await newOutcome(run, step, work, options, tries);
+      return found instanceof PermanentError ? found : found.value;
+    };
+    return await run.step<T>(name, tryOnce, {
+      tries,
+      use,
+      undo: undo && { undo, type, attempts, backoffMs },
+      isIndependent: Boolean(options.independent),
+      keepsFailure: Boolean(options.keepFailure),
+    });
+  };
   return {
     progress: (text) => handled(progress(text)),
     sleep: (name, durationMs) => handled(sleep(name, durationMs)),
-    async step<T>(name: string, work: Work, options: AnyStepOptions<T> = {}) {
-      if (typeof work !== 'function')
-        throw wrongArgument(new TypeError(`The step '${name}' needs a function, not its result: write () => ...`));
-      checkOptions(options);
-      const { undo, type, attempts, backoffMs } = options;
-      const [run, tries] = [currentRun(), new StepTries(options.attempts, options.backoffMs)];
-      const tryOnce = async (step: RunOperation) => {
-        const found = await findOutcome(run, step, options.type);
-        if (!found) return await newOutcome(run, step, work, options, tries);
-        return found instanceof PermanentError ? found : found.value;
-      };
-      return await run.step<T>(name, tryOnce, {
-        tries,
-        undo: undo && { undo, type, attempts, backoffMs },
-        isIndependent: Boolean(options.independent),
-        keepsFailure: Boolean(options.keepFailure),
-      });
+    step<T>(name: string, work: Work, options: AnyStepOptions<T> = {}) {
+      const use = { isAwaited: false };
+      return new StepPromise(step(name, work, options, use), use);
     },
   };
 }

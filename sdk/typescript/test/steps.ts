@@ -112,3 +112,30 @@ test('failures of jobs show their cause', async () => {
   }
   assert.equal(reported.splice(before).length, 7);
 });
+
+test('a success waits for a forgotten step, but not for the loser of a race', async (t) => {
+  type Start = (job: WorkerJob, work: () => Promise<string>) => unknown;
+  const awaiting: Start = async ({ step }, work) => await step('slow', work);
+  const cases: [start: Start, isAwaited: boolean][] = [
+    [({ step }, work) => void step('slow', work), true],
+    [({ step }, work) => [step('slow', work).catch(String), step('other', String)][1], true],
+    [(job, work) => void awaiting(job, work), true],
+    [({ step }, work) => Promise.race([step('slow', work), step('other', String)]), false],
+    [({ step }, work) => Promise.race([step('slow', work).catch(String), pause(1)]), false],
+    [(job, work) => Promise.race([awaiting(job, work), job.sleep('patience', 1)]), false],
+  ];
+  const warn = t.mock.method(console, 'warn', () => {});
+  // The minute after the handler's end passes at once. No other timer is mocked.
+  const realTimeout = globalThis.setTimeout;
+  t.mock.method(globalThis, 'setTimeout', (action: () => void, ms: number) => realTimeout(action, ms === 60_000 ? 20 : ms));
+
+  for (const [start, isAwaited] of cases) {
+    const fake = new FakeJob('');
+    const work = () =>
+      new Promise<string>((resolve) =>
+        warn.mock.mockImplementation((line?: string) => void (line?.includes('waits for') && resolve('sent'))),
+      );
+    await fake.run(async (job) => void (await start(job, work)));
+    assert.equal(fake.steps.slow, isAwaited ? 'sent' : undefined, String(start));
+  }
+});

@@ -14,6 +14,9 @@ from ._stored_errors import freeze
 Mark = Literal["retry", "probe", "pace"]
 EventKind = Literal["begin", "end", "fail", "cancel", "keep", "skip", Mark]
 
+ACCEPTED = "accepted"
+"""The counts of a second beginning by which an accepted new path frees a step."""
+
 
 @dataclass(frozen=True, slots=True)
 class RunEvent:
@@ -46,6 +49,8 @@ class RunNotes:
         """The steps whose errors have failed an attempt. No `fail` is noted for that."""
         self.binds_from = 0
         """No beginning before this place binds, since an old worker may have left its path."""
+        self.final_before = 0
+        """The place of the last beginning that a new path has freed. The errors before it stay final."""
         for place, event in enumerate(self.events):
             self._read(place, event)
         self.closings = {id: place for id, place in self.closings.items() if id in self.begins}
@@ -89,6 +94,8 @@ class RunNotes:
                 self.stuck_at.clear()
         elif event.role == "free":
             self.events[first] = replace(self.events[first], role="free")
+            if event.counts == ACCEPTED:
+                self.final_before = max(self.final_before, first)
 
     def _add_error(self, event: RunEvent, error: str) -> None:
         """Completes a `fail` that has no error, as those of 0.7.0."""

@@ -327,8 +327,7 @@ class RunReplay:
         """Frees the missing steps if a manager has accepted a new path, and returns whether it has."""
         if not (self._past.may_diverge and self._past.is_paced):
             return False
-        self._leave_out(list(self._past.binding))
-        self._events.must_save_now = True
+        self._events.accept_new_path()
         self._order.change()
         return True
 

@@ -4,6 +4,7 @@ import { RetryAfterError } from '../errors.js';
 import { isOfClass } from '../failures.js';
 import { RunClock } from './clock.js';
 import type { RunEvent, RunHost } from './host.js';
+import { ACCEPTED } from './notes.js';
 import type { RunOperation } from './operation.js';
 import { beginReaction, isPrompt, isReacting } from './pace.js';
 import type { RunPast } from './past.js';
@@ -184,12 +185,20 @@ export class RunEvents {
   }
 
   /** Notes that steps bind no later run. */
-  free(ids: readonly string[]): void {
+  free(ids: readonly string[], reason?: string): void {
     for (const id of ids) {
       this.#certain.add(id);
-      this.#note({ kind: 'begin', use: id, role: 'free' });
+      this.#note({ kind: 'begin', use: id, role: 'free', counts: reason });
       this.hasFreed = true;
     }
+  }
+
+  /** Frees the steps that still bind, and has that saved. */
+  acceptNewPath(): void {
+    const ids = [...this.#past.binding.keys()];
+    this.free(ids, ACCEPTED);
+    for (const id of ids) this.#past.accept(id);
+    this.mustSaveNow = true;
   }
 
   /** Lets the next attempt do the work of a step that has failed, whatever binds. */

@@ -3,6 +3,9 @@ import type { Mark, RunEvent } from './host.js';
 import { freeze } from './storederrors.js';
 import { FailedTry } from './tries.js';
 
+/** The counts of a second beginning by which an accepted new path frees a step. */
+export const ACCEPTED = 'accepted';
+
 export function nameIn(id: string): string {
   return id.slice(id.indexOf(' ') + 1);
 }
@@ -27,6 +30,8 @@ export class RunNotes {
   readonly throwers = new Set<string>();
   /** No beginning before this place binds, since an old worker may have left its path. */
   bindsFrom = 0;
+  /** The place of the last beginning that a new path has freed. The errors before it stay final. */
+  finalBefore = 0;
 
   constructor(events: readonly RunEvent[], isStored: (id: string) => boolean) {
     this.events = [...events];
@@ -78,7 +83,7 @@ export class RunNotes {
     }
   }
 
-  #readBeginning(place: number, { use: id, role }: RunEvent): void {
+  #readBeginning(place: number, { use: id, role, counts }: RunEvent): void {
     if (!role) this.bindsFrom = place + 1;
     const first = this.begins.get(id);
     if (first === undefined) {
@@ -87,6 +92,7 @@ export class RunNotes {
       if (role === 'binds') this.stuckAt.clear();
     } else if (role === 'free') {
       this.#amend(first, { role });
+      if (counts === ACCEPTED) this.finalBefore = Math.max(this.finalBefore, first);
     }
   }
 

@@ -1,4 +1,5 @@
 import { deferred } from '../waiting.js';
+import type { StepUse } from './awaits.js';
 import type { FailedTry } from './tries.js';
 
 /** A `pause` is the wait between two tries of a step. */
@@ -54,6 +55,8 @@ export class RunOperation {
   timeout: AbortSignal | undefined;
   /** The data of a withheld error is noted only once this step has gone on after it, and that of a dropped one never. */
   innerErrors: 'noted' | 'withheld' | 'dropped' = 'noted';
+  /** Is set for a call of `job.step`. The library awaits all other operations. */
+  use: StepUse | undefined;
   /** May refuse a wait that is about to begin inside it. */
   onInnerWait: ((wait: RunOperation) => void) | undefined;
   /** Does the work of a step, or polls a wait or a spawn. */

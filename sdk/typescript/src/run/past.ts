@@ -170,10 +170,10 @@ export class RunPast {
 
   /** The steps of an old worker do not count for an error after which that worker would have tried again. */
   hasLooseFollower(id: string): boolean {
-    const { begins, failedAgain, bindsFrom } = this.#notes;
+    const { begins, failedAgain, bindsFrom, finalBefore } = this.#notes;
     const place = this.isClosedAs(id, 'end') ? begins.get(id) : (this.placeOfClosing(id) ?? begins.get(id));
     const first = Math.max(place ?? 0, failedAgain.has(id) ? bindsFrom : 0);
-    return [...this.#loose.values()].some((other) => other >= first);
+    return (place ?? 0) < finalBefore || [...this.#loose.values()].some((other) => other >= first);
   }
 
   /** Returns whether an old worker has run the job since an operation began. */
@@ -199,7 +199,8 @@ export class RunPast {
   }
 
   unrepeated(): string[] {
-    return this.#awaited.map((place) => this.event(place)).flatMap(({ kind, use }) => (kind === 'begin' ? use : []));
+    const ids = this.#awaited.map((place) => this.event(place)).flatMap(({ kind, use }) => (kind === 'begin' ? use : []));
+    return ids.filter((id) => !(this.isGivenUp(id) && (this.placeOfClosing(id) ?? 0) < this.#notes.finalBefore)); // these stay final
   }
 
   /** Returns the operations that have not begun again, although they had closed before this one began. */
@@ -267,6 +268,12 @@ export class RunPast {
     const tries = [id];
     for (let last = id; hasEnded && this.#wasTriedAgain(last); last = nextTry(last)) tries.push(nextTry(last));
     for (const each of [...tries, ...this.#inside(tries)]) this.#giveUp(each);
+  }
+
+  /** Stops waiting for a step that a new path leaves out, and keeps the errors before it final. */
+  accept(id: string): void {
+    this.#notes.finalBefore = Math.max(this.#notes.finalBefore, this.#notes.begins.get(id) ?? 0);
+    this.close(id);
   }
 
   /** Lets new operations start without those inside a step. These still keep errors final. */

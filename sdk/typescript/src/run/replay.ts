@@ -293,8 +293,7 @@ export class RunReplay {
   /** Frees the missing steps if a manager has accepted a new path, and returns whether it has. */
   #takesNewPath(): boolean {
     if (!(this.#past.mayDiverge && this.#past.isPaced)) return false;
-    this.#leaveOut([...this.#past.binding.keys()]);
-    this.#events.mustSaveNow = true;
+    this.#events.acceptNewPath();
     this.#order.change();
     return true;
   }

@@ -3,6 +3,7 @@ import { CallError, GatewayError, JobSleep, PermanentError, UnibusError } from '
 import { StepFailures } from '../failures.js';
 import type { Body, Content } from '../types.js';
 import { deferred, ignore, onAbort } from '../waiting.js';
+import type { StepUse } from './awaits.js';
 import { realTimers } from './clock.js';
 import { RunErrors } from './errors.js';
 import { RunEvents } from './events.js';
@@ -36,7 +37,7 @@ export interface ValueStore {
   store(name: string, value: Body, gain: (steps: string[]) => void): Promise<Content & { steps?: string[] }>;
 }
 
-export type StepTerms = { isIndependent?: boolean; keepsFailure?: boolean; tries?: StepTries; undo?: StepUndo | undefined };
+export type StepTerms = { isIndependent?: boolean; keepsFailure?: boolean; tries?: StepTries; undo?: StepUndo | undefined; use?: StepUse };
 
 type Perform = (operation: RunOperation) => Promise<Outcome | 'pending'>;
 
@@ -304,6 +305,7 @@ export class StepRun {
       hasUndo: terms.undo !== undefined,
       perform,
     });
+    operation.use = terms.use;
     if (operation.isWait && kind !== 'pause') for (const step of operation.enclosing) step.onInnerWait?.(operation);
     const isOfOtherKind = (other: RunOperation) => other.isWait && (other.kind === 'question') !== (kind === 'question');
     if (operation.isWait) this.#asksInTurn &&= !this.#order.open.all.some(isOfOtherKind);
@@ -433,8 +435,12 @@ export class StepRun {
 
   async #awaitSteps(finishing: Promise<void>): Promise<void> {
     const givenUp = deferred();
+    let hasWarned = false;
     const timer = setTimeout(() => {
-      if (this.#undoableTries > 0) return void timer.refresh(); // their effects would stay
+      const wanted = this.#order.wantedStep();
+      if (wanted && !hasWarned) this.#warnings.awaitedStep(wanted);
+      hasWarned = true;
+      if (wanted || this.#undoableTries > 0) return void timer.refresh(); // the effects of the latter would stay
       this.#warnings.lostSteps(FINISH_MS);
       givenUp.resolve();
     }, FINISH_MS);

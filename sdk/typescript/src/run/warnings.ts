@@ -76,6 +76,10 @@ export class RunWarnings {
     );
   }
 
+  awaitedStep({ stored }: RunOperation): void {
+    this.#log(`The ${this.#label} waits for its step '${stored}': if that can hang, give it a timeoutMs`);
+  }
+
   lostSteps(limitMs: number): void {
     this.#log(`Steps of ${this.#label} have not finished within ${limitMs / 1000} s, so their values are lost`);
   }

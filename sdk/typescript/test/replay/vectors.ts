@@ -25,7 +25,13 @@ type Op = { from?: number; to?: number } & (
   | { locked: Op[] }
   | { do: Op[] }
 );
-type Run = { steps?: string[]; past?: (Omit<RunEvent, 'ageMs'> & { age_ms: number })[]; does: string[]; typescript?: string[] };
+type Run = {
+  accepted?: boolean;
+  steps?: string[];
+  past?: (Omit<RunEvent, 'ageMs'> & { age_ms: number })[];
+  does: string[];
+  typescript?: string[];
+};
 export type Vector = { name: string; languages?: string[]; handler: Op[]; runs: Run[] };
 
 class OwnError extends Error {
@@ -60,6 +66,7 @@ class Queue {
   readonly ends = new Map<string, number>();
   readonly tries = new Map<string, number>();
   dueMs = 0;
+  mayDiverge = false;
 }
 
 /** Hosts one run, and writes down what it does. */
@@ -81,7 +88,7 @@ class Host implements RunHost, StepStore {
   }
 
   past(): History {
-    return { steps: [...this.#queue.steps.keys()], events: [...this.#queue.events] };
+    return { steps: [...this.#queue.steps.keys()], events: [...this.#queue.events], mayDiverge: this.#queue.mayDiverge };
   }
 
   nowMs(): number {
@@ -232,7 +239,8 @@ async function handle(handler: Op[], number: number, queue: Queue, host: Host): 
 const traces: Record<string, string[][]> = {};
 for (const { name, handler, runs } of workerData as Vector[]) {
   const [queue, ofRuns] = [new Queue(), [] as string[][]];
-  for (const { steps = [], past = [] } of runs) {
+  for (const { steps = [], past = [], accepted = false } of runs) {
+    queue.mayDiverge = accepted;
     for (const step of steps) queue.steps.set(step, textOf(step));
     queue.events.push(...past.map((event) => ({ ...event, ageMs: event.age_ms })));
     await passUntil(pause(queue.dueMs - nowMs));

@@ -118,6 +118,22 @@ final class BranchPromisesTest {
         job.answer("yes", Optional.empty(), job.question().map(OpenQuestion::id));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void successWaitsForAForgottenStepUnlessThatWasInterrupted(boolean interrupts) {
+        scene.work(world.bob, run -> {
+            FutureTask<String> upload = fork(() -> run.step("upload", effect("upload", MINUTE.multipliedBy(5))));
+            if (interrupts) {
+                upload.cancel(true);
+            }
+        });
+        JobHandle job = scene.submit(JOB);
+
+        job.await(MINUTE.multipliedBy(interrupts ? 2 : 6));
+
+        assertThat(effects).isEqualTo(interrupts ? List.of() : List.of("upload"));
+    }
+
     @Test
     void reminderGoesOutBesideAnOpenQuestion() {
         JobHandle job = start(run -> {

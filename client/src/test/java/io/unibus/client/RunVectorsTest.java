@@ -59,6 +59,7 @@ final class RunVectorsTest {
                         .forEach(name -> queue.steps.put(
                                 name, new CallPart(MessageType.TEXT, name.getBytes(StandardCharsets.UTF_8))));
                 run.objects("past").forEach(event -> queue.events.add(eventOf(event)));
+                queue.mayDiverge = run.bool("accepted").orElse(false);
                 VectorHost host = new VectorHost(time, queue);
                 int number = traces.size() + 1;
                 FutureTask<?> task =

@@ -41,6 +41,7 @@ final class VectorHost implements RunHost, RunThreads {
         final Map<String, Long> ends = new HashMap<>();
         final Map<String, Integer> tries = new HashMap<>();
         long due;
+        boolean mayDiverge;
     }
 
     final List<String> trace = new ArrayList<>();
@@ -56,6 +57,11 @@ final class VectorHost implements RunHost, RunThreads {
         this.queue = queue;
         this.past = List.copyOf(queue.events);
         this.start = time.nanos();
+    }
+
+    @Override
+    public boolean mayDiverge() {
+        return queue.mayDiverge;
     }
 
     /** Returns a job with the few methods that an engine calls. */

@@ -202,7 +202,7 @@ final class StepRunTest {
         RunSteps steps = new RunSteps(fake, new FakeHost(fake, new FakeChildren(), awaited -> {}, reason -> {}));
 
         CallPart value = steps.step("pay", MessageType.TEXT, () -> {
-            steps.finish();
+            steps.finish(/* hasSucceeded= */ true);
             return "paid".getBytes(UTF_8);
         });
 

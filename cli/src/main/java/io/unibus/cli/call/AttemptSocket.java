@@ -102,8 +102,8 @@ public final class AttemptSocket implements Closeable {
         }
     }
 
-    void finishSteps() {
-        steps.finish();
+    void finishSteps(int exitCode) {
+        steps.finish(exitCode == 0 && !verdict.isDone());
     }
 
     private void accept() {
@@ -156,7 +156,7 @@ public final class AttemptSocket implements Closeable {
     /** Ends the attempt, and holds the script at the line of its request until it is ended. */
     private IOException end(RuntimeException reason, SocketChannel connection) throws IOException {
         verdict.complete(reason);
-        steps.finish();
+        steps.finish(/* hasSucceeded= */ false);
         over.complete(true);
         connection.read(ByteBuffer.allocate(1));
         return new IOException("the attempt has ended", reason);

@@ -93,7 +93,8 @@ final class CommandBackend implements ServiceBackend {
                     errors.detach();
                     tail.follow(errors.source());
                 }
-                Runnable finishSteps = () -> socket.ifPresent(AttemptSocket::finishSteps);
+                Runnable finishSteps = () ->
+                        socket.ifPresent(open -> open.finishSteps(tree.command().exitValue()));
                 CompletableFuture<IOException> bodyFailure = new CompletableFuture<>();
                 // A call that loses its body is cancelled anyway. The command of a job would wait for ever.
                 var unusedToo = socket.map(open -> bodyFailure.thenRun(tree::end));

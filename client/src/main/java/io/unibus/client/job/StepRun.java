@@ -81,8 +81,11 @@ public final class StepRun {
         return steps.failure();
     }
 
-    /** Refuses further steps, and waits up to 60 s for those that have begun. An interrupt ends the wait. A cancelled job does not wait. */
-    public void finish() {
-        steps.finish();
+    /**
+     * Refuses further steps, and waits for those that have begun: after a failure for up to 60 s, and otherwise until they end. An
+     * interrupt ends the wait. A cancelled job does not wait.
+     */
+    public void finish(boolean hasSucceeded) {
+        steps.finish(hasSucceeded);
     }
 }

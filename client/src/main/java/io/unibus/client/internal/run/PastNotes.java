@@ -31,6 +31,9 @@ final class PastNotes {
     /** No beginning before this place binds, since an old worker may have left its path. */
     int bindsFrom;
 
+    /** The place of the last beginning that a new path has freed. The errors before it stay final. */
+    int finalBefore;
+
     private long[] ages = {};
 
     /** @param isStored tells whether the step with a name has an outcome in the ledger */
@@ -80,6 +83,9 @@ final class PastNotes {
         } else if (event.role() != Role.UNKNOWN) {
             first.role = event.role() == Role.FREE ? Role.FREE : first.role;
             first.isLate = false;
+            if (event.counts().equals(RunEvent.ACCEPTED)) {
+                finalBefore = Math.max(finalBefore, first.from);
+            }
         }
     }
 

@@ -75,6 +75,9 @@ public record RunEvent(
         }
     }
 
+    /** The counts of a second beginning by which an accepted new path frees a step. */
+    static final String ACCEPTED = "accepted";
+
     private static final String PROMPT = "prompt";
 
     private static final Map<Integer, Kind> KINDS =

@@ -273,9 +273,21 @@ final class RunEvents {
 
     /** Notes that a step binds no later run. */
     void free(String id) {
+        free(id, "");
+    }
+
+    private void free(String id, String reason) {
         certain.add(id);
-        unsent.add(new RunEvent(Kind.BEGIN, id, age(), "", false, Role.FREE, false, "", ""));
+        unsent.add(new RunEvent(Kind.BEGIN, id, age(), "", false, Role.FREE, false, reason, ""));
         hasFreed = true;
+    }
+
+    /** Frees the steps that still bind, since a manager has accepted a new path. */
+    void acceptNewPath() {
+        for (String id : past.bindingIds()) {
+            free(id, RunEvent.ACCEPTED);
+            past.accept(id);
+        }
     }
 
     /** Notes that neither this run nor a later one waits for the late beginnings that have not happened again. */

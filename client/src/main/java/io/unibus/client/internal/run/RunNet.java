@@ -293,7 +293,7 @@ final class RunNet {
         if (!mayDiverge || !past.isPaced()) {
             return false;
         }
-        leaveOut(past.bindingIds());
+        events.acceptNewPath();
         events.excuseLate();
         events.saveSoon();
         return true;

@@ -357,7 +357,7 @@ final class RunOrder {
     }
 
     /** @param around the steps within which the caller runs, for which it must not wait */
-    void finish(List<RunOperation> around) {
+    void finish(List<RunOperation> around, boolean hasSucceeded) {
         boolean hasParked;
         synchronized (this) {
             around.forEach(step -> step.endsRun = true);
@@ -365,7 +365,7 @@ final class RunOrder {
             ending.endHandler();
             advance();
         }
-        if (!hasParked && !job.isCancelled() && !awaitSteps() && finished.complete(false)) {
+        if (!hasParked && !job.isCancelled() && !awaitSteps(hasSucceeded) && finished.complete(false)) {
             StepLog.unfinished(job, RunTurns.FINISH_TIME.toSeconds());
         }
         if (parksAtEnd()) {
@@ -373,16 +373,22 @@ final class RunOrder {
         }
     }
 
-    /** Returns false if steps have not finished in their time. One with an undo has no such limit, since its effect would stay. */
-    private boolean awaitSteps() {
-        while (!run.requests().awaitQuietly(finished, RunTurns.FINISH_TIME)) {
-            if (query(parts -> parts.open()
-                    .working()
-                    .noneMatch(step -> step.option.undoOfStored().isPresent()))) {
+    /** Returns false if steps have not finished in their time, and the run may end without them. */
+    private boolean awaitSteps(boolean hasSucceeded) {
+        for (boolean isFirst = true; !run.requests().awaitQuietly(finished, RunTurns.FINISH_TIME); isFirst = false) {
+            Optional<RunOperation> wanted = wantedStep(hasSucceeded);
+            if (wanted.isEmpty()) {
                 return false;
+            }
+            if (isFirst) {
+                StepLog.awaited(job, wanted.get().stored);
             }
         }
         return true;
+    }
+
+    private synchronized Optional<RunOperation> wantedStep(boolean hasSucceeded) {
+        return ending.wantedStep(hasSucceeded);
     }
 
     private synchronized boolean parksAtEnd() {

@@ -393,12 +393,13 @@ final class RunPast {
     }
 
     /**
-     * Returns whether a loose step that has followed an operation has not begun again. The steps of an old worker do not count for an
-     * error after which that worker would have tried again.
+     * Returns whether a loose step that has followed an operation has not begun again, or a new path has freed such a follower. The
+     * steps of an old worker do not count for an error after which that worker would have tried again.
      */
     boolean hasLooseFollower(PastOperation operation) {
         int place = operation.closing.isPresent() ? operation.to : operation.from;
-        return loose.ceilingKey(operation.hasFailedAgain ? Math.max(place, notes.bindsFrom) : place) != null;
+        return place < notes.finalBefore
+                || loose.ceilingKey(operation.hasFailedAgain ? Math.max(place, notes.bindsFrom) : place) != null;
     }
 
     /** Returns whether a loose step has not begun again that had closed before an operation began. */
@@ -487,6 +488,12 @@ final class RunPast {
 
     private Optional<PastOperation> retryOf(String id) {
         return find(id).filter(operation -> operation.isClosedBy(Kind.FAIL)).flatMap(notes::nextTryOf);
+    }
+
+    /** Stops waiting for a step that a new path leaves out, and keeps the errors before it final. */
+    void accept(String id) {
+        find(id).ifPresent(step -> notes.finalBefore = Math.max(notes.finalBefore, step.from));
+        close(id);
     }
 
     /** Ends the hold of an operation, which then misses nothing. */

@@ -113,8 +113,10 @@ public final class RunSteps implements UndoRun.StepRunner {
     }
 
     private void handleAndFinish(JobHandler handler) throws Exception {
+        boolean hasSucceeded = false;
         try {
             handler.handle(job);
+            hasSucceeded = true;
             order.checkEnd(Optional.empty());
         } catch (RefusalLimit.EndedRunError e) {
             throw e.refusal();
@@ -122,7 +124,7 @@ public final class RunSteps implements UndoRun.StepRunner {
             order.checkEnd(Optional.of(e));
             throw e;
         } finally {
-            finish();
+            finish(hasSucceeded);
         }
     }
 
@@ -282,8 +284,11 @@ public final class RunSteps implements UndoRun.StepRunner {
         return question.isPresent();
     }
 
-    /** Refuses further steps, and waits up to 60 s for those that have begun. An interrupt ends the wait. A cancelled job does not wait. */
-    public void finish() {
-        order.finish(branches.enclosingSteps());
+    /**
+     * Refuses further steps, and waits for those that have begun: after a failure for up to 60 s, and otherwise until they end. An
+     * interrupt ends the wait. A cancelled job does not wait.
+     */
+    public void finish(boolean hasSucceeded) {
+        order.finish(branches.enclosingSteps(), hasSucceeded);
     }
 }

@@ -75,6 +75,14 @@ final class StepLog {
                 error.getMessage());
     }
 
+    static void awaited(IncomingJob job, String name) {
+        log.log(
+                Level.WARNING,
+                "job {0} waits for its step \"{1}\": if that can hang, give it a time-out",
+                JobLabel.of(job),
+                name);
+    }
+
     static void unfinished(IncomingJob job, long seconds) {
         log.log(
                 Level.WARNING,
