@@ -6,7 +6,6 @@ import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.cli.options.Peer;
 import io.unibus.cli.options.UserReference;
-import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TableWidth;
@@ -204,7 +203,8 @@ public final class UserCommand extends BaseCommand {
         public void run() {
             Allowlist allowlist = allowlist();
             if (!isForced) {
-                requireOtherOwners(allowlist);
+                new LastOwnerCheck(allowlist::roomsOf, this::tell)
+                        .requireOtherOwners(() -> allowlist.find(user).endpoint());
             }
             User revoked = allowlist.revoke(user);
             RevocationReport report;
@@ -225,29 +225,6 @@ public final class UserCommand extends BaseCommand {
                 report.printRooms(out());
             });
             report.advise(this::tell);
-        }
-
-        private void requireOtherOwners(Allowlist allowlist) {
-            List<String> queues = queuesOnlyOfUser(allowlist);
-            if (!queues.isEmpty()) {
-                throw new FatalException(
-                        ExitCode.UNEXPECTED,
-                        "nobody was revoked, since the user is the last owner of " + String.join(", ", queues)
-                                + ", and a queue cannot get a new one afterwards. Let the user run `unibus room promote "
-                                + queues.get(0) + " MEMBER` first. After a theft, add --force (last-owner)");
-            }
-        }
-
-        private List<String> queuesOnlyOfUser(Allowlist allowlist) {
-            try {
-                Endpoint endpoint = allowlist.find(user).endpoint();
-                return allowlist.roomsOf(endpoint).stream()
-                        .filter(listed -> listed.isQueueOnlyOf(endpoint))
-                        .map(listed -> listed.room().subject().toString())
-                        .toList();
-            } catch (StoreException | FatalException | ClientException e) {
-                return List.of(); // no damaged room may hold up a revocation, which reports what it meets itself
-            }
         }
 
         private void tell(String message) {
