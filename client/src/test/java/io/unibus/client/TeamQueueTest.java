@@ -58,6 +58,14 @@ final class TeamQueueTest {
         return scene.jobs(world.carol).find(job.id()).orElseThrow();
     }
 
+    @Test
+    void boundOfADebounceFollowsTheLastOneUnlessItIsChosen() {
+        Duration hour = Duration.ofHours(1);
+
+        assertThat(EDIT.debounce(hour).maxDelay()).contains(hour.multipliedBy(10));
+        assertThat(EDIT.maxDelay(hour).debounce(hour).maxDelay()).contains(hour);
+    }
+
     private Optional<StartObstacle> obstacleOf(JobHandle job) {
         world.time.pass(MOMENT);
         return QueueAdmin.of(scene.jobs(world.alice)).obstacleOf(job.id());

@@ -55,6 +55,7 @@ public final class JobRequest {
         Map<String, String> tags = Map.of();
         IfBusy ifBusy = IfBusy.WAIT;
         Optional<Duration> maxDelay = Optional.empty();
+        Optional<Duration> usualMaxDelay = Optional.empty();
     }
 
     private final String service;
@@ -84,6 +85,7 @@ public final class JobRequest {
         next.tags = options.tags;
         next.ifBusy = options.ifBusy;
         next.maxDelay = options.maxDelay;
+        next.usualMaxDelay = options.usualMaxDelay;
         change.accept(next);
         return new JobRequest(service, next);
     }
@@ -186,7 +188,10 @@ public final class JobRequest {
     public JobRequest ifBusy(IfBusy choice) {
         return with(next -> {
             next.ifBusy = choice;
-            next.maxDelay = choice == IfBusy.REPLACE ? next.maxDelay : Optional.empty();
+            if (choice != IfBusy.REPLACE) {
+                next.maxDelay = Optional.empty();
+                next.usualMaxDelay = Optional.empty();
+            }
         });
     }
 
@@ -198,7 +203,7 @@ public final class JobRequest {
         Duration bound = QueueLimits.requirePeriod("debounce", quiet).multipliedBy(DEBOUNCES_IN_MAX_DELAY);
         return delay(quiet)
                 .ifBusy(IfBusy.REPLACE)
-                .maxDelay(options.maxDelay.orElse(Collections.min(List.of(bound, QueueLimits.LONGEST))));
+                .with(next -> next.usualMaxDelay = Optional.of(Collections.min(List.of(bound, QueueLimits.LONGEST))));
     }
 
     /** Makes a job that replaces others due at most this long after the submission of the first of them. */
@@ -309,7 +314,7 @@ public final class JobRequest {
     }
 
     public Optional<Duration> maxDelay() {
-        return options.maxDelay;
+        return options.maxDelay.or(() -> options.usualMaxDelay);
     }
 
     public Optional<String> tenant() {
