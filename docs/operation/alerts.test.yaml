@@ -248,7 +248,7 @@ tests:
           - exp_labels: { severity: warning, room: q }
             exp_annotations:
               summary: "The archive of q is 85% full"
-              description: "At 100 %, ended jobs go before their age. `unibus job stats q` prints the `unibus room resize` that makes space."
+              description: "At 100 %, ended jobs go before their age. `unibus job stats q` prints the command that makes space."
   - name: keys are told before they are refused
     interval: 1m
     input_series:

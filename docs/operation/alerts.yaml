@@ -143,7 +143,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The archive of {{ $labels.room }} is {{ $value | humanizePercentage }} full"
-          description: "At 100 %, ended jobs go before their age. `unibus job stats {{ $labels.room }}` prints the `unibus room resize` that makes space."
+          description: "At 100 %, ended jobs go before their age. `unibus job stats {{ $labels.room }}` prints the command that makes space."
       - alert: UnibusKeysNearlyFull
         expr: unibus_queue_key_fullness_ratio > 0.8 and unibus_queue_upgraded == 1
         labels: { severity: warning }

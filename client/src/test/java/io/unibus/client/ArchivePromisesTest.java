@@ -284,6 +284,9 @@ final class ArchivePromisesTest {
         String saved = finishLarge();
         assertThat(scene.jobs(world.alice).stats().retention().warnings())
                 .anyMatch(warning -> warning.contains("--file-max-bytes"));
+        assertThat(scene.jobs(world.alice).stats().retention().archiveFullness())
+                .as("what the alert reads")
+                .isOne();
 
         world.peers.forEach(SimulatedPeer::kill); // they still have the lost job in memory
         files.maxBytes = Long.MAX_VALUE;

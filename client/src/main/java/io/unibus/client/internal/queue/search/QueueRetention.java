@@ -43,7 +43,8 @@ public record QueueRetention(
                 + textOf(time) + " may be missing, since the archive had no space for them."));
         warningOfArchive(host, archive).ifPresent(warnings::add);
         warningOfKeys(host, state, keyFullness).ifPresent(warnings::add);
-        return new QueueRetention(archive.fullness(), keyFullness, jobsLost, valuesLost, List.copyOf(warnings));
+        double archiveFullness = archive.lacksSpace() ? Math.max(1, archive.fullness()) : archive.fullness();
+        return new QueueRetention(archiveFullness, keyFullness, jobsLost, valuesLost, List.copyOf(warnings));
     }
 
     /** Returns the time of a loss, unless its jobs would have reached the queue's age by now. */
