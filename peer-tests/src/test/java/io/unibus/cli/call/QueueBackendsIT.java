@@ -3,9 +3,11 @@ package io.unibus.cli.call;
 import static io.unibus.cli.call.ServiceScene.awaitGone;
 import static io.unibus.cli.call.ServiceScene.exitCode;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import io.unibus.client.CallException;
 import io.unibus.client.call.ServiceOffer;
@@ -22,7 +24,13 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -185,6 +193,41 @@ final class QueueBackendsIT {
             assertFails(job, "http-422");
             assertThat(job.details().errors()).extracting(AttemptError::code).containsExactly("http-429", "http-422");
             assertFails(jobs.submit(request.header("http-path", "/../other")), "bad-request");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void serverGetsTheLabelsAndTheTickOfAJobAndNoneThatItsHeadersClaim() throws Exception {
+        BlockingQueue<Headers> seen = new LinkedBlockingQueue<>();
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", exchange -> {
+            seen.add(exchange.getRequestHeaders());
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        server.start();
+        try {
+            URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+            JobRequest request = work("labels", new HttpBackend(new HttpTarget(url)));
+
+            jobs.submit(request.header("job-tenant", "acme").header("job-tags", "a=b"))
+                    .await(HangLimit.DURATION);
+            assertThat(seen.remove().keySet()).doesNotContain("Job-tenant", "Job-tags", "Job-tick");
+
+            jobs.schedule(
+                    "labels",
+                    "* * * * * *",
+                    ZoneOffset.UTC,
+                    request.tenant("Müller\r\n+Co").tag("shop", "a b&c=d").tag("order", "4711"));
+            Headers headers = requireNonNull(seen.poll(HangLimit.SECONDS, TimeUnit.SECONDS));
+            jobs.unschedule("labels");
+            Instant tick = jobs.find(headers.getFirst("Job-Id"))
+                    .flatMap(job -> job.details().tick())
+                    .orElseThrow();
+            assertThat(Stream.of("Job-Tenant", "Job-Tags", "Job-Tick").map(headers::getFirst))
+                    .containsExactly("M%C3%BCller%0D%0A%2BCo", "order=4711&shop=a%20b%26c%3Dd", tick.toString());
         } finally {
             server.stop(0);
         }
