@@ -22,6 +22,7 @@ const RESULTS: Record<string, object> = {
   'rooms.join': { room_id: 'r' },
   'jobs.get': { id: 'j', service: 's' },
   flush: { unstored: [] },
+  'jobs.search': { jobs: [], loss: 'Jobs are lost.' },
   'jobs.wait': { type: 'text/plain', text: 'done' },
   'steps.store': { type: 'text/plain', text: '' },
   'files.get': { id: 'f', size: PARTS.join('').length, safe_name: 'report' },
@@ -112,6 +113,17 @@ test('an old queue gains flows', async (t) => {
   assert.equal(old.flows, false);
   await old.upgrade();
   assert.equal(old.flows, true);
+});
+
+test('a search tells of a loss', async (t) => {
+  const { env } = scriptedGateway(t);
+  const logged: string[] = [];
+  await using bus = await open({ env, log: (line) => logged.push(line) });
+  const search = (await bus.room('r')).searchJobs({ key: 'order-1' });
+
+  for await (const job of search) assert.fail(job.id);
+
+  assert.deepEqual([search.loss, logged], ['Jobs are lost.', ['A search for jobs may be incomplete: Jobs are lost.']]);
 });
 
 /** Offers the service `s`, whose jobs race a step against their signal. A step runs until the test ends it. */

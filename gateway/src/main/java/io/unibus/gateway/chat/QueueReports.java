@@ -6,7 +6,7 @@ import io.unibus.client.job.JobQueue;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.AdminViews;
-import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.JobLookup;
 import io.unibus.gateway.view.JsonViews;
 import io.unibus.gateway.view.StoryViews;
 import java.time.Instant;
@@ -19,8 +19,7 @@ final class QueueReports {
     private QueueReports() {}
 
     static JsonMap story(JobQueue queue, String id) {
-        JobHandle job = queue.find(id)
-                .orElseThrow(() -> new GatewayException("job-not-found", "the room has no job with this id"));
+        JobHandle job = JobLookup.require(queue, id);
         return StoryViews.story(QueueAdmin.of(queue).stories().of(job, VALUE_BYTES));
     }
 

@@ -17,6 +17,7 @@ import io.unibus.client.job.SignalOutcome;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.FileViews;
+import io.unibus.gateway.view.JobLookup;
 import io.unibus.gateway.view.QuestionText;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.ChainMember;
@@ -157,7 +158,8 @@ final class ServiceTools {
     private static JobHandle find(JobQueue jobs, ToolArguments arguments) {
         return jobs.find(arguments.text("job_id"))
                 .orElseThrow(() -> new ToolException(
-                        "job-not-found", "This room has no such job. Check room and job_id; or it has expired."));
+                        "job-not-found",
+                        JobLookup.withLoss("This room has no such job. Check room and job_id; or it has expired", jobs)));
     }
 
     private static JsonMap outcome(JobQueue jobs, JobHandle job, ToolClock clock) {

@@ -115,8 +115,8 @@ final class DescribedProgram {
         return check(program.result(id), fields(id, "result"));
     }
 
-    void error(Json id) throws InterruptedException {
-        check(program.next(id).object("error").orElseThrow(), description.fieldsOf("error"));
+    JsonMap error(Json id) throws InterruptedException {
+        return check(program.next(id).object("error").orElseThrow(), description.fieldsOf("error"));
     }
 
     JsonMap notification(Json stream, String name) throws InterruptedException {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.BusRoom;
 import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.job.IfBusy;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobFailureException;
@@ -17,11 +18,14 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.StepOption;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.chain.MemberRights;
+import io.unibus.protocol.frame.MessageType;
 import io.unibus.testsupport.HangLimit;
 import io.unibus.testsupport.Polling;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
@@ -286,6 +290,36 @@ final class TeamCommandsIT {
         for (String words : List.of("pause old mail", "retry old " + id, "submit old mail --tenant acme x")) {
             assertThat(run("job " + words, 1)).contains("unibus room upgrade old", "(queue-not-upgraded)");
         }
+    }
+
+    @Test
+    void noScheduleMovesToAQueueThatIsNotUpgraded() {
+        JobQueue source = scene.queue("source", 1 << 20).jobs();
+        source.schedule("yearly", "@yearly", ZoneOffset.UTC, JobRequest.to("mail"));
+        scene.plainQueue("target", 1 << 20).rekey();
+
+        assertThat(scene.run("alice", "job move source target --yes").err())
+                .contains("`unibus room upgrade target`", "(queue-not-upgraded)");
+        assertThat(source.schedules()).hasSize(1);
+    }
+
+    @Test
+    void eachLookupThatReachesIntoALossSaysSo() {
+        JobQueue old = scene.plainQueue("trimmed", 1 << 20).jobs();
+        byte[] incompressible = new byte[500_000];
+        new Random(1).nextBytes(incompressible);
+        JobRequest large = JobRequest.to("mail").bytes(MessageType.BYTES, incompressible);
+        Polling.everyMillis(10).await("a lost job", () -> {
+            old.submit(large).cancel();
+            return QueueAdmin.of(old).stories().loss().isPresent();
+        });
+        String[] loss = {"may be missing", "`unibus room upgrade trimmed`"};
+
+        assertThat(run("job list trimmed --tag order=1", 0)).contains(loss);
+        assertThat(run("job list trimmed --state cancelled", 0)).contains(loss);
+        assertThat(run("job show trimmed abcdef", 1)).contains(loss);
+        assertThat(run("job show trimmed --key order-1", 1)).contains(loss);
+        assertThat(run("job list trimmed", 0)).doesNotContain(loss);
     }
 
     private static JobHandle handle(String id) {

@@ -17,6 +17,9 @@ public interface JobStories {
     /** Returns the time to which done and cancelled jobs reach back; empty if the queue has dropped none. */
     Optional<Instant> endedSince();
 
+    /** Returns a sentence for whoever has not found a job, if the queue has lost any before their age. */
+    Optional<String> loss();
+
     /** Lists jobs as {@link io.unibus.client.job.JobQueue#list(Set, int)} does, if need be only those of one service. */
     List<JobDetails> list(Set<JobPhase> phases, Optional<String> service, int limit);
 

@@ -8,6 +8,7 @@ import io.unibus.client.internal.inspect.StoryFeed;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.DeletionMarks;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.search.QueueRetention;
 import io.unibus.client.internal.queue.story.JobOutline;
 import io.unibus.client.internal.queue.story.StoryReader;
 import io.unibus.client.job.JobDetails;
@@ -50,6 +51,11 @@ final class QueueStories implements JobStories {
     @Override
     public Optional<Instant> endedSince() {
         return reader.endedSince();
+    }
+
+    @Override
+    public Optional<String> loss() {
+        return reader.lostUntil().map(time -> QueueRetention.lossOfJobs(log.host(), time));
     }
 
     @Override
