@@ -84,7 +84,7 @@ class TeamTest(BusTest):
         job = await mine.submit("charge", key="order-1")
         same = await theirs.submit("charge", key="order-1")
         self.assertEqual([same.id, await theirs.pause("charge"), await theirs.pause("charge")], [job.id, True, False])
-        await mine.upgrade_rules()
+        await mine.upgrade()
         stats = await mine.stats()
         pause = stats.services[0].pause
         self.assertEqual((pause and pause.member_name, stats.upgrade_advice, stats.retention.warnings), ("bob", None, ()))
@@ -109,8 +109,8 @@ class TeamTest(BusTest):
         self.assertEqual((found[0], sorted(found)), (jobs[3].id, sorted(job.id for job in jobs)))
         page = search(tenant=str(tenant), limit=7)
         self.assertEqual((await ids(page), await ids(search(tenant=tenant, after=page.cursor)), page.loss), (found[:7], found[7:], None))
-        self.assertEqual(len(await ids(search(service="find", tags={"odd": "1"}, state=["waiting", "done"], until=soon))), 59)
-        self.assertEqual(await ids(search(key="k3", state="cancelled", error="CANCEL")), [jobs[3].id])
+        self.assertEqual(len(await ids(search(service="find", tags={"odd": "1"}, phases=["waiting", "done"], until=soon))), 59)
+        self.assertEqual(await ids(search(key="k3", phases="cancelled", error="CANCEL")), [jobs[3].id])
         self.assertEqual(await ids(search(service="find", since=soon)), [])
 
     def test_blocking_room_has_the_same_options(self) -> None:
@@ -120,7 +120,7 @@ class TeamTest(BusTest):
             self.assertEqual([room.pause("block"), job.run_now(), room.resume("block")], [True] * 3)
             with room.work("block", lambda job: [job.tenant, job.tags], tenant_concurrency=1, tenant_rate=(1, 1)):
                 self.assertEqual(job.result().json(), ["7", {"order": "1"}])
-            search = room.search_jobs(service="block", state="done")
+            search = room.search_jobs(service="block", phases="done")
             self.assertEqual(([each.id for each in search], search.loss, bool(search.cursor)), ([job.id], None, True))
 
     @asynchronous

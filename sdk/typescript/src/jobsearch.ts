@@ -5,7 +5,7 @@ import type { Abortable, JobLabel, JobPhase } from './types.js';
 
 const FIRST_PAGE = 100;
 const LATER_PAGES = 1000;
-const OPTIONS = ['key', 'tags', 'tenant', 'service', 'state', 'error', 'since', 'until', 'after', 'limit', 'signal'];
+const OPTIONS = ['key', 'tags', 'tenant', 'service', 'phases', 'error', 'since', 'until', 'after', 'limit', 'signal'];
 
 /** The filters of a search. A job must match all that are given. */
 export interface JobSearchOptions extends Abortable {
@@ -14,8 +14,8 @@ export interface JobSearchOptions extends Abortable {
   tags?: Readonly<Record<string, JobLabel>> | undefined;
   tenant?: JobLabel | undefined;
   service?: string | undefined;
-  /** One phase, or several. */
-  state?: JobPhase | readonly JobPhase[] | undefined;
+  /** The phases of which the job is in one. */
+  phases?: readonly JobPhase[] | undefined;
   /** A part of the code or the message of one of its errors, in any case. */
   error?: string | undefined;
   /** The earliest time. A job's time is its end, or its submission while it is open. */
@@ -40,8 +40,8 @@ type Page = { jobs: (JobFields & { cursor: string })[]; next?: string; loss?: st
 
 export function searchJobs(room: JobRoom, log: (line: string) => void, options: JobSearchOptions = {}): JobSearch {
   check(options);
-  const { state, since, until, limit = Number.POSITIVE_INFINITY } = options;
-  const filters = { ...options, ...labelsOf(options), state: state && [state].flat(), since: since?.toJSON(), until: until?.toJSON() };
+  const { since, until, limit = Number.POSITIVE_INFINITY } = options;
+  const filters = { ...options, ...labelsOf(options), since: since?.toJSON(), until: until?.toJSON() };
   let page: Page | undefined;
   let left = limit;
   const search = {

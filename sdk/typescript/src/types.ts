@@ -394,7 +394,7 @@ export interface QueueStats {
   /** The share of the space that is used. At 1 and above, the queue refuses new jobs as `queue-full`. */
   readonly fullness: number;
   readonly retention: QueueRetention;
-  /** What an old queue lacks until `Room.upgradeRules`. */
+  /** What an old queue lacks until `Room.upgrade`. */
   readonly upgradeAdvice?: string;
 }
 

@@ -77,7 +77,7 @@ test('a member shares keys, pauses and cancels, and can become an owner', async 
   const job = await mine.submit('charge', '', { key: 'order-1' });
   const same = await theirs.submit('charge', '', { key: 'order-1' });
   assert.deepEqual([same.id, await theirs.pause('charge'), await theirs.pause('charge')], [job.id, true, false]);
-  await mine.upgradeRules();
+  await mine.upgrade();
   const { services, retention, upgradeAdvice } = await mine.stats();
   const pause = services[0]?.pause;
   assert.deepEqual([pause?.memberName, pause?.since instanceof Date, retention.warnings, upgradeAdvice], ['bob', true, [], undefined]);
@@ -106,8 +106,8 @@ test('a search filters, and goes on at its cursor', async () => {
     [await ids(page), await search({ tenant: 9, after: page.cursor }), page.loss],
     [found.slice(0, 7), found.slice(7), undefined],
   );
-  assert.equal((await search({ service: 'find', tags: { odd: '1' }, state: ['waiting', 'done'], until: soon })).length, 59);
-  assert.deepEqual(await search({ key: 'k3', state: 'cancelled', error: 'CANCEL' }), [jobs[3]?.id]);
+  assert.equal((await search({ service: 'find', tags: { odd: '1' }, phases: ['waiting', 'done'], until: soon })).length, 59);
+  assert.deepEqual(await search({ key: 'k3', phases: ['cancelled'], error: 'CANCEL' }), [jobs[3]?.id]);
   assert.deepEqual(await search({ service: 'find', since: soon }), []);
 });
 

@@ -570,7 +570,7 @@ class QueueStats:
     fullness: float
     retention: QueueRetention = QueueRetention()
     upgrade_advice: str | None = None
-    """What an old queue lacks until `Room.upgrade_rules`."""
+    """What an old queue lacks until `Room.upgrade`."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

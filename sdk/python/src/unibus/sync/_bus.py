@@ -199,13 +199,8 @@ class Room(_Twinned[_room.Room]):
     call = converted(forwarded(_room.Room.call), Call)
 
     def upgrade(self) -> None:
-        """Gives an old queue children, questions and values, like `unibus.Room.upgrade`."""
+        """Gives an old queue all that a new one has, like `unibus.Room.upgrade`."""
         run_here(self._twin.upgrade())
-        self.info = self._twin.info
-
-    def upgrade_rules(self) -> None:
-        """Gives an old queue all that a new one has, like `unibus.Room.upgrade_rules`."""
-        run_here(self._twin.upgrade_rules())
         self.info = self._twin.info
 
     def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:

@@ -117,6 +117,17 @@ final class ChainRollbackTest {
     }
 
     @Test
+    void memberWhoseRemovalWasLostIsNotPromoted() {
+        fake.rollBack(2);
+        rooms.rollback(fake.id).accept();
+
+        assertThatExceptionOfType(ProblemException.class)
+                .isThrownBy(() -> rooms.promote(fake.id, bot.endpoint()))
+                .withMessageContaining("a rollback has lost");
+        assertThat(fake.chain().orElseThrow().isOwner(bot.endpoint())).isFalse();
+    }
+
+    @Test
     void whoWasAddedAndRemovedByLostLinksHasTheKeyUntilARekey() {
         fake.rollBack(1);
         rooms.rollback(fake.id).accept();

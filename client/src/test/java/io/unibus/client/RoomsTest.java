@@ -387,6 +387,37 @@ final class RoomsTest {
     }
 
     @Test
+    void aPromotionDoesNotUndoTheRemovalByAnotherOwner() {
+        RoomId room = roomOfThree();
+        node.before(rekeyOf(room), () -> node.room(room).rekeyBy(other, random, bot.endpoint()));
+
+        assertThatExceptionOfType(ProblemException.class)
+                .isThrownBy(() -> rooms.promote(room, bot.endpoint()))
+                .satisfies(e -> assertThat(e.code()).isEqualTo("member-not-found"));
+        assertThat(node.room(room).member(bot.endpoint())).isEmpty();
+    }
+
+    @Test
+    void aPromotionWhoseRemovalLosesItsAnswerIsCompleted() {
+        RoomId room = roomOfThree();
+        node.loseAnswerTo(rekeyOf(room));
+
+        rooms.promote(room, bot.endpoint());
+
+        assertThat(node.room(room).member(bot.endpoint()).map(Member::role)).contains(MemberRole.OWNER);
+    }
+
+    @Test
+    void aMemberOfAnOpenRoomIsPromoted() {
+        RoomId room = rooms.create(Optional.empty(), OPEN).roomId();
+        rooms.invite(room, bot.endpoint(), MemberRole.MEMBER);
+
+        rooms.promote(room, bot.endpoint());
+
+        assertThat(node.room(room).member(bot.endpoint()).map(Member::role)).contains(MemberRole.OWNER);
+    }
+
+    @Test
     void removingANonMemberIsRefused() {
         RoomId room = rooms.create(Optional.empty(), RoomPolicy.DEFAULT).roomId();
 

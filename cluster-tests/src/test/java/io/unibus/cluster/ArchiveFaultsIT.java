@@ -142,7 +142,7 @@ final class ArchiveFaultsIT {
                 Proc sleeper = Proc.of(forgotten.pid()).orElseThrow();
                 sleeper.pause();
 
-                site.room().upgradeRules();
+                site.room().upgrade();
                 site.newWorker().begin();
                 TeamJob handedOver = taken.awaitDone();
                 mail(owner, 3_000);

@@ -80,14 +80,14 @@ final class RecordLevelIT {
             assertThat(queue.verify().orElseThrow().state().link().content().version())
                     .isEqualTo(2);
             assertThatExceptionOfType(ProblemException.class)
-                    .isThrownBy(queue::upgradeRules)
+                    .isThrownBy(queue::upgrade)
                     .matches(refusal -> refusal.hasCode("nodes-outdated"));
 
             third.stop();
             third.install(Unibus.jar()).restart();
             awaitRemembered(cluster.nodes(), OWN_LEVEL);
             Retries.value("the upgrade", () -> {
-                queue.upgradeRules();
+                queue.upgrade();
                 return queue;
             });
         }

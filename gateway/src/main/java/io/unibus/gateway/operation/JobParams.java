@@ -128,11 +128,11 @@ final class JobParams {
     }
 
     /** Returns the phases of a filter. An empty one is not absent, and matches no job. */
-    static Optional<Set<JobPhase>> phases(JsonMap params, String name) {
-        return params.get(name)
+    static Optional<Set<JobPhase>> phases(JsonMap params) {
+        return params.get("phases")
                 .filter(value -> !value.equals(Json.NULL))
-                .map(given -> params.texts(name).stream()
-                        .map(word -> constant(JobPhase.values(), name, word))
+                .map(given -> params.texts("phases").stream()
+                        .map(word -> constant(JobPhase.values(), "phases", word))
                         .collect(Collectors.toSet()));
     }
 

@@ -33,7 +33,6 @@ public final class Operations {
             plain("rooms.delete", RoomOperations::delete),
             plain("rooms.rekey", RoomOperations::rekey),
             plain("rooms.upgrade", RoomOperations::upgrade),
-            plain("rooms.upgrade_rules", RoomOperations::upgradeRules),
             plain("members.list", RoomOperations::members),
             plain("members.invite", RoomOperations::invite),
             plain("members.allow", RoomOperations::allow),

@@ -43,7 +43,7 @@ final class SearchPager {
         }
         query = JobParams.tenant(params).map(query::tenant).orElse(query);
         query = params.text("service").map(query::service).orElse(query);
-        query = JobParams.phases(params, "state").map(query::phases).orElse(query);
+        query = JobParams.phases(params).map(query::phases).orElse(query);
         query = params.text("error").map(query::error).orElse(query);
         query = JobParams.time(params, "since").map(query::since).orElse(query);
         query = JobParams.time(params, "until").map(query::until).orElse(query);

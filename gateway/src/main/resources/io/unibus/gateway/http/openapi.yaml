@@ -132,21 +132,6 @@ paths:
   /rooms/{room}/upgrade:
     post:
       operationId: rooms.upgrade
-      summary: "Upgrade a queue for children, signals and values; all its members then need 0.4"
-      parameters:
-      - $ref: "#/components/parameters/room"
-      responses:
-        "200":
-          description: Done.
-          content:
-            application/json:
-              schema:
-                $ref: "#/components/schemas/Room"
-        default:
-          $ref: "#/components/responses/Problem"
-  /rooms/{room}/upgrade-rules:
-    post:
-      operationId: rooms.upgrade_rules
       summary: "Give an old queue all that a new one has, which shuts out its peers of 0.7.0"
       parameters:
       - $ref: "#/components/parameters/room"
@@ -604,7 +589,7 @@ paths:
       - $ref: "#/components/parameters/found_tag"
       - $ref: "#/components/parameters/found_tenant"
       - $ref: "#/components/parameters/found_service"
-      - $ref: "#/components/parameters/state"
+      - $ref: "#/components/parameters/found_phases"
       - $ref: "#/components/parameters/found_error"
       - $ref: "#/components/parameters/since"
       - $ref: "#/components/parameters/until"
@@ -2062,8 +2047,8 @@ components:
       schema:
         type: string
       description: Only the jobs of this service.
-    state:
-      name: state
+    found_phases:
+      name: phases
       in: query
       schema:
         type: array

@@ -427,7 +427,10 @@ final class GatewayApiIT {
             return alice.ask("jobs.search", room + ",'key':'none'").text("loss").isPresent();
         });
 
-        alice.ask("rooms.upgrade_rules", room);
+        assertThat(alice.error(alice.begin("jobs.get", room + ",'id':'abcdef'")).toString())
+                .contains("job-not-found", "may be missing");
+
+        alice.ask("rooms.upgrade", room);
 
         assertThat(alice.ask("jobs.stats", room).text("upgrade_advice")).isEmpty();
         Polling.everyMillis(10).await("a lost content", () -> {

@@ -383,7 +383,7 @@ class HttpGatewayIT {
 
         assertThat(first.object("tags"))
                 .contains(Json.object().with("order", "4711").with("to", "a,b=c"));
-        assertThat(bob.ok(search + "&state=delayed,cancelled").array("jobs")).hasSize(2);
+        assertThat(bob.ok(search + "&phases=delayed,cancelled").array("jobs")).hasSize(2);
         assertThat(bob.ok(search + "&error=replaced").array("jobs"))
                 .map(found -> ((JsonMap) found).text("id"))
                 .containsExactly(first.text("id"));

@@ -58,7 +58,6 @@ final class TeamRolesIT {
         BusRoom old = scene.plainQueue("old", SIZE);
         old.rekey();
         old.resize(limits -> new HistoryPolicy(limits.maxAge(), 2 * SIZE));
-        old.upgrade(); // as programs do at each start
 
         assertThat(succeed("alice", "room show old").err()).contains("tenants", "unibus room upgrade");
         assertRefused("alice", "room allow old Bob read,manage", "queue-not-upgraded");
@@ -66,10 +65,11 @@ final class TeamRolesIT {
         assertRefused("alice", "room create chat --members-may manage", "room-not-a-queue");
         assertRefused("bob", "room upgrade old", "owner-only");
 
-        old.upgradeRules();
+        old.upgrade();
 
         assertThat(succeed("alice", "room show old").err()).isEmpty();
         succeed("alice", "room allow old Bob read,manage");
+        scene.roomOfBob(old).upgrade(); // as any member may at each start
     }
 
     @Test
