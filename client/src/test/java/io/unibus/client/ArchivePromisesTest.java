@@ -83,7 +83,7 @@ final class ArchivePromisesTest {
 
     @Test
     void jobKeepsItsContentStepsAndResultUntilTheAge() {
-        world.alice.in(scene.room).upgrade();
+        world.alice.rooms().upgrade(scene.room.id()); // without a write, after which Alice could archive first
         scene.work(world.bob, run -> {
             run.step("small", () -> "receipt-17");
             run.step("large", () -> "x".repeat(5_000));
