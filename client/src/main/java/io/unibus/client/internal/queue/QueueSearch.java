@@ -2,7 +2,7 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.queue.archive.Clues;
+import io.unibus.client.internal.queue.archive.BlockFilter;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.DeletionMarks;
@@ -81,7 +81,7 @@ final class QueueSearch {
         Predicate<LedgerJob> matches = job -> job.id().toString().startsWith(digits);
         List<LedgerJob> found = idling.atEnd(
                 state -> state.jobs().stream().filter(matches).limit(2).toList());
-        found = found.isEmpty() ? log.ended().latest(Clues.ANY.idPrefix(digits), matches, 1, 2) : found;
+        found = found.isEmpty() ? log.ended().latest(BlockFilter.ANY.idPrefix(digits), matches, 1, 2) : found;
         found = found.isEmpty() ? findByResults(digits) : found;
         if (found.size() > 1) {
             throw new ProblemException(
@@ -136,7 +136,7 @@ final class QueueSearch {
                 state.jobs().stream().filter(matches).map(views::infoOf).toList()));
         Collections.reverse(found);
         log.ended()
-                .latest(Clues.ANY.key(key), matches, MAX_WITH_KEY, MAX_WITH_KEY)
+                .latest(BlockFilter.ANY.key(key), matches, MAX_WITH_KEY, MAX_WITH_KEY)
                 .forEach(job -> found.add(views.infoOf(job)));
         Map<KeyScope, JobInfo> latest = new LinkedHashMap<>();
         found.forEach(job -> latest.putIfAbsent(new KeyScope(job.submitter(), job.service()), job));
@@ -171,7 +171,7 @@ final class QueueSearch {
             Set<BinaryId> listed =
                     found.stream().map(job -> BinaryId.parse(job.info().id())).collect(Collectors.toSet());
             int left = limit - found.size();
-            Clues clues = JobFilter.cluesOf(JobQuery.all().phases(phases));
+            BlockFilter clues = JobFilter.cluesOf(JobQuery.all().phases(phases));
             log.ended()
                     .latest(
                             service.map(clues::service).orElse(clues),

@@ -29,7 +29,7 @@ final class BlockPacker {
     /** @param traits passes on the clues of the entry, apart from that of its id */
     void add(BlockEntry entry, LedgerJob job, Consumer<IntConsumer> traits) {
         raw.writeBytes(entry.encode());
-        clues.add(Clues.of(entry.id()));
+        clues.add(BlockFilter.of(entry.id()));
         traits.accept(clues);
         ends.accept(job.ended());
         positions.accept(job.endPosition());

@@ -32,7 +32,7 @@ public final class SegmentBuilder {
         jobs.add(
                 new BlockEntry(job.id(), LeftJobCodec.encode(job), small.toBytes()),
                 job,
-                clues -> Clues.traitsOf(job, clues));
+                clues -> BlockFilter.traitsOf(job, clues));
         byte[] largeBytes = large.toBytes();
         if (largeBytes.length > 0) {
             values.add(new BlockEntry(job.id(), new byte[0], largeBytes), job, none -> {});

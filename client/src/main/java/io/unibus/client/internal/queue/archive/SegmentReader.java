@@ -66,7 +66,7 @@ public final class SegmentReader {
     }
 
     /** Returns the jobs of a block that may fit, in the order in which they have left the ledger. */
-    public Optional<List<LedgerJob>> jobsIn(JobBlock block, Clues clues) {
+    public Optional<List<LedgerJob>> jobsIn(JobBlock block, BlockFilter clues) {
         return unlessLost(() -> entriesOf(block)
                 .filter(entry -> clues.fit(entry.id()))
                 .map(entry -> LeftJobCodec.decode(entry.id(), entry.job()))
@@ -75,7 +75,7 @@ public final class SegmentReader {
 
     /** Returns the records that a file has of a job; also empty if it has no entry for that job. */
     public Optional<List<ArchivedRecord>> recordsIn(ArchiveFile file, LedgerJob job) {
-        Clues clues = Clues.ANY.ids(List.of(job.id())).ended(job.ended(), job.ended());
+        BlockFilter clues = BlockFilter.ANY.ids(List.of(job.id())).ended(job.ended(), job.ended());
         List<JobBlock> blocks = clues.fit(file) ? blocksOf(file).orElse(List.of()) : List.of();
         return unlessLost(() -> blocks.stream()
                         .filter(clues::fit)

@@ -2,7 +2,7 @@ package io.unibus.client.internal.queue.conversation;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.queue.archive.Clues;
+import io.unibus.client.internal.queue.archive.BlockFilter;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
@@ -46,7 +46,7 @@ final class ConversationDeletion {
     boolean run() {
         log.host().epochs().ownRights().requireSend();
         List<LedgerJob> ofGroup =
-                jobsWhere(Clues.ANY.group(group), job -> job.terms().group().equals(group));
+                jobsWhere(BlockFilter.ANY.group(group), job -> job.terms().group().equals(group));
         List<StoredTurn> turns = stored();
         Set<BinaryId> jobs = withDescendants(ofGroup, jobsOf(turns, ofGroup));
         List<BinaryId> unmarked = new MarkWriter(log).put(jobs);
@@ -67,7 +67,7 @@ final class ConversationDeletion {
     }
 
     /** Returns jobs of the ledger, of the whole log and of the archive. */
-    private List<LedgerJob> jobsWhere(Clues clues, Predicate<LedgerJob> matches) {
+    private List<LedgerJob> jobsWhere(BlockFilter clues, Predicate<LedgerJob> matches) {
         List<LedgerJob> jobs = new ArrayList<>(
                 log.atEnd(state -> state.jobs().stream().filter(matches).toList()));
         jobs.addAll(log.ended().latest(clues, matches, Integer.MAX_VALUE, Integer.MAX_VALUE));
@@ -103,7 +103,7 @@ final class ConversationDeletion {
             children = childrenOf(level);
             // A retry drops the entries of cancelled children, and a forgotten parent has none.
             level = jobsWhere(
-                    Clues.ANY.parents(parents),
+                    BlockFilter.ANY.parents(parents),
                     job -> job.origin()
                             .filter(origin -> parents.contains(origin.parent()))
                             .isPresent());

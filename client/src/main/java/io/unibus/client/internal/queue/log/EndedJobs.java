@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.internal.queue.archive.Clues;
+import io.unibus.client.internal.queue.archive.BlockFilter;
 import io.unibus.client.internal.queue.archive.JobBlock;
 import io.unibus.client.internal.queue.archive.SegmentReader;
 import io.unibus.client.internal.queue.ledger.DoneJob;
@@ -147,7 +147,7 @@ public final class EndedJobs implements LedgerObserver {
 
     /** Finds one job with its steps and errors. If it has a key, the ledger knows where and when it ended. */
     public Optional<LedgerJob> findWhole(BinaryId id) {
-        Clues clues = Clues.ANY.ids(List.of(id));
+        BlockFilter clues = BlockFilter.ANY.ids(List.of(id));
         Places places;
         synchronized (live) {
             Optional<LedgerJob> known = known(id);
@@ -196,21 +196,21 @@ public final class EndedJobs implements LedgerObserver {
      * @param clues that all jobs of this kind fit
      * @param enough the number at which no older part of the log, and no older file, is read
      */
-    public List<LedgerJob> latest(Clues clues, Predicate<LedgerJob> kind, int enough, int limit) {
+    public List<LedgerJob> latest(BlockFilter clues, Predicate<LedgerJob> kind, int enough, int limit) {
         return new Lookup(clues, kind, enough, limit).in(places(kind));
     }
 
     private final class Lookup {
         private static final int MAX_REPEATS = 3;
 
-        private final Clues clues;
+        private final BlockFilter clues;
         private final Predicate<LedgerJob> kind;
         private final int enough;
         private final int limit;
         private final Map<BinaryId, LedgerJob> jobs = new LinkedHashMap<>();
         private boolean hasGap;
 
-        Lookup(Clues clues, Predicate<LedgerJob> kind, int enough, int limit) {
+        Lookup(BlockFilter clues, Predicate<LedgerJob> kind, int enough, int limit) {
             this.clues = clues;
             this.kind = kind;
             this.enough = enough;

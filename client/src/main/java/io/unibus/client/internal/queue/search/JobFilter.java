@@ -1,7 +1,7 @@
 package io.unibus.client.internal.queue.search;
 
 import io.unibus.client.internal.codec.binary.BinaryInput;
-import io.unibus.client.internal.queue.archive.Clues;
+import io.unibus.client.internal.queue.archive.BlockFilter;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.job.JobPhase;
@@ -20,7 +20,7 @@ public final class JobFilter {
             JobPhase.CANCELLED, LedgerJob.Status.CANCELLED);
 
     private final JobQuery query;
-    final Clues clues;
+    final BlockFilter clues;
 
     /** The earliest and the latest time of a job that can match. */
     final long earliest;
@@ -37,8 +37,8 @@ public final class JobFilter {
     }
 
     /** Returns the clues of a query, apart from its times. */
-    public static Clues cluesOf(JobQuery query) {
-        Clues clues = Clues.ANY.states(endsOf(query));
+    public static BlockFilter cluesOf(JobQuery query) {
+        BlockFilter clues = BlockFilter.ANY.states(endsOf(query));
         clues = query.service().map(clues::service).orElse(clues);
         clues = query.key().map(clues::key).orElse(clues);
         clues = query.tenant().map(clues::tenant).orElse(clues);

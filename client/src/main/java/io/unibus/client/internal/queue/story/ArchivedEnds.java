@@ -1,6 +1,6 @@
 package io.unibus.client.internal.queue.story;
 
-import io.unibus.client.internal.queue.archive.Clues;
+import io.unibus.client.internal.queue.archive.BlockFilter;
 import io.unibus.client.internal.queue.archive.JobBlock;
 import io.unibus.client.internal.queue.archive.SegmentReader;
 import io.unibus.client.internal.queue.ledger.LedgerArchive;
@@ -124,7 +124,7 @@ final class ArchivedEnds {
         SegmentReader segments = log.archive().segments();
         Optional<Runnable> taking = first.block().isEmpty()
                 ? segments.blocksOf(first.file()).map(blocks -> () -> takeBlocks(first.file(), blocks))
-                : segments.jobsIn(first.block().get(), Clues.ANY).map(jobs -> () -> takeJobs(first, jobs));
+                : segments.jobsIn(first.block().get(), BlockFilter.ANY).map(jobs -> () -> takeJobs(first, jobs));
         if (taking.isEmpty()) {
             boolean isListed = log.atEnd(state -> state.archive().files().anyMatch(first.file()::equals));
             doubt = Optional.of(isListed ? Doubt.DAMAGED : Doubt.OUTDATED);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.archive.ArchivedRecord;
-import io.unibus.client.internal.queue.archive.Clues;
+import io.unibus.client.internal.queue.archive.BlockFilter;
 import io.unibus.client.internal.queue.archive.SegmentBuilder;
 import io.unibus.client.internal.queue.archive.SegmentFormat;
 import io.unibus.client.internal.queue.archive.SegmentReader;
@@ -88,7 +88,7 @@ final class SegmentFormatTest {
         return file;
     }
 
-    private List<LedgerJob> find(ArchiveFile file, Clues clues) {
+    private List<LedgerJob> find(ArchiveFile file, BlockFilter clues) {
         return reader.blocksOf(file).orElseThrow().stream()
                 .filter(clues::fit)
                 .flatMap(block -> reader.jobsIn(block, clues).orElseThrow().stream())
@@ -100,7 +100,7 @@ final class SegmentFormatTest {
     void pinnedFileHasWhatThisCodeWrites() {
         LedgerJob job = add("4711", new byte[] {1, 2, 3});
         byte[] written = SegmentFormat.encode(builder.jobs());
-        Clues clues = Clues.ANY
+        BlockFilter clues = BlockFilter.ANY
                 .ids(List.of(job.id()))
                 .idPrefix(job.id().toString())
                 .service("work")
@@ -135,9 +135,9 @@ final class SegmentFormatTest {
         ArchiveFile file = store(SegmentFormat.encode(builder.jobs()));
         assertThat(file.size()).isGreaterThan(2_000_000);
 
-        assertThat(find(file, Clues.ANY.key("none"))).isEmpty();
+        assertThat(find(file, BlockFilter.ANY.key("none"))).isEmpty();
         assertThat(reads).containsExactly(0);
-        assertThat(find(file, Clues.ANY.tag("order", "key 1500")))
+        assertThat(find(file, BlockFilter.ANY.tag("order", "key 1500")))
                 .anyMatch(job -> job.terms().key().equals("key 1500"));
         assertThat(reads).hasSizeBetween(2, 3);
     }

@@ -19,9 +19,9 @@ import java.util.zip.CRC32C;
  * The traits that a lookup knows of the jobs that it wants. A clue is 24 bits of an id, a key or another trait, and the head of each block lists
  * those of its jobs. So clues rule blocks out, and the jobs of the others must still be tested. Immutable.
  */
-public final class Clues {
-    /** The clues that all jobs fit. */
-    public static final Clues ANY = new Clues(List.of(), List.of(), 0, Long.MAX_VALUE);
+public final class BlockFilter {
+    /** The filter that rules out no block. */
+    public static final BlockFilter ANY = new BlockFilter(List.of(), List.of(), 0, Long.MAX_VALUE);
 
     private static final int BYTES = BlockHead.CLUE_BYTES;
 
@@ -36,7 +36,7 @@ public final class Clues {
     private final long earliest;
     private final long latest;
 
-    private Clues(List<int[]> ids, List<int[]> traits, long earliest, long latest) {
+    private BlockFilter(List<int[]> ids, List<int[]> traits, long earliest, long latest) {
         this.ids = ids;
         this.traits = traits;
         this.earliest = earliest;
@@ -72,55 +72,55 @@ public final class Clues {
         trait.accept(ERROR, job.code().isEmpty() && job.failures().isEmpty() ? "" : ERROR);
     }
 
-    public Clues ids(Collection<BinaryId> wanted) {
-        return new Clues(with(ids, wanted.stream().mapToInt(Clues::of)), traits, earliest, latest);
+    public BlockFilter ids(Collection<BinaryId> wanted) {
+        return new BlockFilter(with(ids, wanted.stream().mapToInt(BlockFilter::of)), traits, earliest, latest);
     }
 
     /** @param digits six or more hexadecimal ones */
-    public Clues idPrefix(String digits) {
-        return new Clues(with(ids, IntStream.of(HexFormat.fromHexDigits(digits, 0, DIGITS))), traits, earliest, latest);
+    public BlockFilter idPrefix(String digits) {
+        return new BlockFilter(with(ids, IntStream.of(HexFormat.fromHexDigits(digits, 0, DIGITS))), traits, earliest, latest);
     }
 
-    public Clues service(String service) {
+    public BlockFilter service(String service) {
         return anyOf("service", Stream.of(service));
     }
 
-    public Clues states(Collection<LedgerJob.Status> states) {
+    public BlockFilter states(Collection<LedgerJob.Status> states) {
         return anyOf("state", states.stream().map(LedgerJob.Status::name));
     }
 
     /** @param key as the program gave it */
-    public Clues key(String key) {
+    public BlockFilter key(String key) {
         return anyOf("key", Stream.of(key));
     }
 
-    public Clues group(String group) {
+    public BlockFilter group(String group) {
         return anyOf("group", Stream.of(group));
     }
 
-    public Clues parents(Collection<BinaryId> parents) {
+    public BlockFilter parents(Collection<BinaryId> parents) {
         return anyOf("parent", parents.stream().map(BinaryId::toString));
     }
 
-    public Clues tenant(String tenant) {
+    public BlockFilter tenant(String tenant) {
         return anyOf("tenant", Stream.of(tenant));
     }
 
-    public Clues tag(String name, String value) {
+    public BlockFilter tag(String name, String value) {
         return anyOf("tag", Stream.of(name + "=" + value));
     }
 
-    public Clues anyError() {
+    public BlockFilter anyError() {
         return anyOf(ERROR, Stream.of(ERROR));
     }
 
     /** Requires an end between two times, or at one of them. */
-    public Clues ended(long first, long last) {
-        return new Clues(ids, traits, first, last);
+    public BlockFilter ended(long first, long last) {
+        return new BlockFilter(ids, traits, first, last);
     }
 
-    private Clues anyOf(String trait, Stream<String> values) {
-        return new Clues(ids, with(traits, values.mapToInt(value -> of(trait, value))), earliest, latest);
+    private BlockFilter anyOf(String trait, Stream<String> values) {
+        return new BlockFilter(ids, with(traits, values.mapToInt(value -> of(trait, value))), earliest, latest);
     }
 
     private static List<int[]> with(List<int[]> sets, IntStream added) {
