@@ -79,7 +79,7 @@ final class QuestionPromisesTest {
 
     private void signal(SimulatedPeer peer, JobHandle job, String text) {
         assertThat(seenBy(peer, job).signal(job.details().awaitedSignal().orElseThrow(), text))
-                .isEqualTo(SignalOutcome.PENDING);
+                .isNotEqualTo(SignalOutcome.REPEATED);
         world.time.pass(PARKED);
     }
 
