@@ -56,6 +56,6 @@ public final class DeletionMarks {
         return new CallException(
                 CODE,
                 "the conversation of job " + job.id() + " was deleted, so its contents are no longer shown: "
-                        + (job.isOpen() ? "its submitter or an owner can cancel it" : "send a new message"));
+                        + (job.isOpen() ? "its submitter or a manager can cancel it" : "send a new message"));
     }
 }
