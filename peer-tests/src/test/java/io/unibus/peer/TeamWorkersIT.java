@@ -139,7 +139,6 @@ final class TeamWorkersIT {
     void parentGetsTheResultsOfAllItsChildren() {
         int count = FullTier.size(1_500, 100_000);
         BusRoom room = bus.queue("family", "grace").get(0);
-        room.resize(limits -> new HistoryPolicy(limits.maxAge(), 192L << 20));
         List<String> rows = IntStream.range(0, count).mapToObj(String::valueOf).toList();
         room.jobs().work(ServiceOffer.named("row").concurrency(64), job -> job.reply(job.text()));
         room.jobs().work("import", job -> {
