@@ -1,5 +1,8 @@
 package io.unibus.client.internal.queue;
 
+import io.unibus.client.internal.queue.submit.QueueHandle;
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.archive.BlockFilter;

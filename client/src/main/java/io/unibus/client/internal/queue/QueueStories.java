@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue;
 
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.inspect.JobStories;

@@ -1,5 +1,7 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.admin;
 
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.inspect.JobChange;
 import io.unibus.client.internal.inspect.JobSelection;
@@ -27,14 +29,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Explains a queue from its ledger and from the announcements of its workers. Thread-safe. */
-final class LedgerAdmin implements QueueAdmin {
+public final class LedgerAdmin implements QueueAdmin {
     private final QueueLog log;
     private final QueueIdling idling;
     private final QueueViews views;
     private final RecentTakes takes;
     private final JobStories stories;
 
-    LedgerAdmin(QueueLog log, QueueIdling idling, QueueViews views, RecentTakes takes, JobStories stories) {
+    public LedgerAdmin(QueueLog log, QueueIdling idling, QueueViews views, RecentTakes takes, JobStories stories) {
         this.log = log;
         this.idling = idling;
         this.views = views;

@@ -1,6 +1,7 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.value;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.internal.queue.flow.SignalCheck;
 import io.unibus.client.internal.queue.flow.SignalLabel;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
  * Keeps this client's signals and values from taking the space that other jobs need. The ledger would let both fill a queue, so this
  * binds no changed client. Neither is refused here before it takes a sixteenth of the queue. Thread-safe.
  */
-final class SpaceReserve {
+public final class SpaceReserve {
     /** The bytes that a record counts besides its content, for its frame and its weight. */
     private static final int OVERHEAD = 1_024;
 
@@ -38,13 +39,13 @@ final class SpaceReserve {
     @GuardedBy("live")
     private long underWay;
 
-    SpaceReserve(QueueLog log) {
+    public SpaceReserve(QueueLog log) {
         this.log = log;
         this.live = log.live();
     }
 
     /** Writes a signal, unless it adds to a pile that only the end of others' jobs would free. */
-    RecordVerdict write(QueueRecord.Signal signal) {
+    public RecordVerdict write(QueueRecord.Signal signal) {
         return writeUnlessEarly(signal)
                 .or(() -> {
                     log.host().runtime().await(() -> !isRunning(signal), SignalCheck.PARKING_TIME);
@@ -111,7 +112,7 @@ final class SpaceReserve {
     }
 
     /** Writes a value, unless it grows into the space that steps and other replacements need. */
-    RecordVerdict write(QueueRecord.Value value) {
+    public RecordVerdict write(QueueRecord.Value value) {
         int size = value.content().map(content -> content.bytes().length).orElse(0);
         return writeIf(
                         value,

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.submit;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.ServiceOffer;
@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Warns once when the handlers in all slots of a service wait for jobs of that service, which this worker then cannot run. Thread-safe. */
-final class SlotWatch {
+public final class SlotWatch {
     /** Spares handlers whose results are about to come. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
@@ -51,7 +51,7 @@ final class SlotWatch {
      *
      * @param room stands for the queue here and in {@link #noted}
      */
-    static JobHandler around(ClientRuntime runtime, QueueResults room, ServiceOffer offer, JobHandler handler) {
+    public static JobHandler around(ClientRuntime runtime, QueueResults room, ServiceOffer offer, JobHandler handler) {
         SlotWatch watch = new SlotWatch(runtime, room, offer);
         return job -> {
             Slot slot = new Slot(watch);

@@ -1,6 +1,11 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.submit;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.queue.admin.JobControls;
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueViews;
+import io.unibus.client.internal.queue.view.QueueRefusals;
+import io.unibus.client.internal.queue.value.SpaceReserve;
 import io.unibus.client.CallException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
@@ -41,9 +46,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** A program's handle of a job in a queue. Thread-safe. */
-final class QueueHandle implements JobHandle {
+public final class QueueHandle implements JobHandle {
     /** Makes the handles of one queue. */
-    interface Factory {
+    public interface Factory {
         JobHandle create(LedgerJob job, boolean isDuplicate);
     }
 
@@ -61,7 +66,7 @@ final class QueueHandle implements JobHandle {
     @GuardedBy("live")
     private LedgerJob job;
 
-    QueueHandle(
+    public QueueHandle(
             QueueLog log,
             QueueResults results,
             QueueViews views,

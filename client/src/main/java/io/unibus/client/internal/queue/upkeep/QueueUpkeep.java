@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.upkeep;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.http.StoredFrame;
@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Does what only time demands: it looks for frames that the bus has not delivered, and has old jobs dropped. Thread-safe. */
-final class QueueUpkeep implements LedgerObserver {
+public final class QueueUpkeep implements LedgerObserver {
     private static final long INTERVAL = Duration.ofSeconds(10).toNanos();
 
     /** The least time between two cuts that only free files. */
@@ -51,7 +51,7 @@ final class QueueUpkeep implements LedgerObserver {
     private Optional<PendingWrite> sweep = Optional.empty();
 
     /** @param isInUse returns whether this client works or waits */
-    QueueUpkeep(QueueLog log, CheckpointKeeper keeper, BooleanSupplier isInUse) {
+    public QueueUpkeep(QueueLog log, CheckpointKeeper keeper, BooleanSupplier isInUse) {
         this.log = log;
         this.live = log.live();
         this.keeper = keeper;

@@ -1,5 +1,6 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.submit;
 
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.file.StoredFile;
@@ -38,7 +39,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Completes the futures of those who wait for jobs. Thread-safe; closed by its queue. */
-final class QueueResults implements LedgerObserver {
+public final class QueueResults implements LedgerObserver {
     private record Awaited(LedgerJob job, CompletableFuture<JobResult> result) {}
 
     private final QueueLog log;
@@ -49,7 +50,7 @@ final class QueueResults implements LedgerObserver {
     private final Queue<Awaited> inArchive = new ConcurrentLinkedQueue<>();
     private final ResultWaiters waiters = new ResultWaiters();
 
-    QueueResults(QueueLog log) {
+    public QueueResults(QueueLog log) {
         this.log = log;
         this.live = log.live();
         this.executor = log.host().runtime().executor(ClientRuntime.Work.CALLS);
@@ -57,11 +58,11 @@ final class QueueResults implements LedgerObserver {
         this.archiveReads = log.host().task(this::readArchive);
     }
 
-    boolean isAwaited(LedgerJob job) {
+    public boolean isAwaited(LedgerJob job) {
         return waiters.isAwaited(job.id());
     }
 
-    boolean isAnyAwaited() {
+    public boolean isAnyAwaited() {
         return !waiters.isEmpty();
     }
 
@@ -251,7 +252,7 @@ final class QueueResults implements LedgerObserver {
                         + ": it has ended and was dropped, or is newer than a restored backup" + loss);
     }
 
-    void close(ClientException reason) {
+    public void close(ClientException reason) {
         waiters.close(reason);
     }
 }

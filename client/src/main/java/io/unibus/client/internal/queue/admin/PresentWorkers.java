@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.admin;
 
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.ServiceInfo;

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.view;
 
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Copies the state of the ledger into the values of the API. Call it with the ledger's monitor. */
-final class QueueViews {
+public final class QueueViews {
     private record Details(
             JobInfo info,
             JobPhase phase,
@@ -105,7 +105,7 @@ final class QueueViews {
     private final QueueHost host;
     private final DeletionMarks marks;
 
-    QueueViews(QueueLog log) {
+    public QueueViews(QueueLog log) {
         this.members = log.members();
         this.live = log.live();
         this.clock = log.host().runtime();
@@ -114,11 +114,11 @@ final class QueueViews {
     }
 
     /** Returns false for a job that has ended too long ago or in a deleted conversation, and only waits to be dropped. */
-    boolean isKept(LedgerJob job) {
+    public boolean isKept(LedgerJob job) {
         return job.isOpen() || (job.ended() + host.policy().maxAge().toMillis() > clock.millis() && !marks.cover(job));
     }
 
-    JobPhase phaseOf(LedgerJob job) {
+    public JobPhase phaseOf(LedgerJob job) {
         return switch (job.status()) {
             case WAITING -> job.due() > clock.millis() ? JobPhase.DELAYED : JobPhase.WAITING;
             case RUNNING -> JobPhase.RUNNING;
@@ -128,7 +128,7 @@ final class QueueViews {
         };
     }
 
-    JobInfo infoOf(LedgerJob job) {
+    public JobInfo infoOf(LedgerJob job) {
         JobInfo.State state = switch (job.status()) {
             case WAITING -> JobInfo.State.WAITING;
             case RUNNING -> JobInfo.State.RUNNING;
@@ -138,7 +138,7 @@ final class QueueViews {
         return infoOf(job, state, job.code());
     }
 
-    JobInfo infoOf(LedgerJob job, JobInfo.State state, String code) {
+    public JobInfo infoOf(LedgerJob job, JobInfo.State state, String code) {
         Endpoint submitter = job.source().submitter();
         Optional<Endpoint> worker = job.worker().map(WriterId::sender);
         return new JobInfo(
@@ -156,7 +156,7 @@ final class QueueViews {
                 ifAny(code));
     }
 
-    JobDetails detailsOf(LedgerJob job) {
+    public JobDetails detailsOf(LedgerJob job) {
         JobPhase phase = phaseOf(job);
         String label = phase == JobPhase.DELAYED ? job.flow().label() : "";
         Optional<String> signal = SignalLabel.parse(label).map(SignalLabel::name);
@@ -236,7 +236,7 @@ final class QueueViews {
     }
 
     /** Returns the error of a job that has failed or was cancelled. */
-    static CallException errorOf(LedgerJob job) {
+    public static CallException errorOf(LedgerJob job) {
         if (job.status() == LedgerJob.Status.CANCELLED) {
             return new CallException(CallException.CANCELLED, "job " + job.id() + " was cancelled");
         }
@@ -259,7 +259,7 @@ final class QueueViews {
                 : failure.text();
     }
 
-    JobSchedule scheduleOf(LedgerSchedule schedule) {
+    public JobSchedule scheduleOf(LedgerSchedule schedule) {
         JobSource source = schedule.source();
         return new Schedule(
                 schedule.name(),
@@ -271,7 +271,7 @@ final class QueueViews {
                 members.nameOf(source.submitter()));
     }
 
-    QueueStats statsOf(LedgerState state) {
+    public QueueStats statsOf(LedgerState state) {
         Map<String, Map<JobPhase, List<LedgerJob>>> jobs = state.jobs().stream()
                 .filter(this::isKept)
                 .collect(Collectors.groupingBy(job -> job.terms().service(), Collectors.groupingBy(this::phaseOf)));
@@ -312,7 +312,7 @@ final class QueueViews {
     }
 
     /** Returns for each service the job that has been due for longest, among those that only lack a worker. */
-    Map<String, LedgerJob> oldestWaitingOf(LedgerState state) {
+    public Map<String, LedgerJob> oldestWaitingOf(LedgerState state) {
         Map<String, LedgerService> services = state.services();
         return state.jobs().stream()
                 .filter(job -> phaseOf(job) == JobPhase.WAITING
@@ -325,7 +325,7 @@ final class QueueViews {
                         (one, other) -> dueSince(one) <= dueSince(other) ? one : other));
     }
 
-    static long dueSince(LedgerJob job) {
+    public static long dueSince(LedgerJob job) {
         return Math.max(job.submitted(), job.due());
     }
 

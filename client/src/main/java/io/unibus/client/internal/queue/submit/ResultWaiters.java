@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.submit;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;

@@ -1,8 +1,9 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.admin;
 
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.internal.inspect.StartObstacle;
 import io.unibus.client.internal.inspect.StartObstacle.Kind;
-import io.unibus.client.internal.queue.RecentTakes.SeenTake;
+import io.unibus.client.internal.queue.admin.RecentTakes.SeenTake;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerService;
 import io.unibus.client.internal.queue.ledger.LedgerState;

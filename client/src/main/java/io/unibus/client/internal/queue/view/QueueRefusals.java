@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.view;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -17,19 +17,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Turns the ledger's verdicts on a program's records into answers and errors. */
-final class QueueRefusals {
+public final class QueueRefusals {
     private QueueRefusals() {}
 
     /** Writes one record, and returns whether it had an effect. */
-    static boolean write(QueueLog log, QueueRecord record) {
+    public static boolean write(QueueLog log, QueueRecord record) {
         return isApplied(log, verdictOn(log, record));
     }
 
-    static RecordVerdict verdictOn(QueueLog log, QueueRecord record) {
+    public static RecordVerdict verdictOn(QueueLog log, QueueRecord record) {
         return log.writer().writeAndAwait(PendingWrite.of(record)).get(0).verdict();
     }
 
-    static ProblemException noSpaceFor(QueueLog log, String what) {
+    public static ProblemException noSpaceFor(QueueLog log, String what) {
         return new ProblemException(
                 409,
                 QueueLimits.QUEUE_FULL,
@@ -40,7 +40,7 @@ final class QueueRefusals {
     }
 
     /** Throws {@code queue-full} if the queue holds as many keys as it can, or as it can for a guest of this service. */
-    static void requireSpaceForKeys(QueueLog log, String service) {
+    public static void requireSpaceForKeys(QueueLog log, String service) {
         boolean isGuest = !log.host().epochs().ownRights().granted().mayManage(service);
         synchronized (log.live()) {
             LedgerState state = log.live().state();
@@ -69,7 +69,7 @@ final class QueueRefusals {
         }
     }
 
-    static ProblemException noSpaceForEarlySignal(QueueLog log) {
+    public static ProblemException noSpaceForEarlySignal(QueueLog log) {
         return new ProblemException(
                 409,
                 QueueLimits.QUEUE_FULL,
@@ -106,7 +106,7 @@ final class QueueRefusals {
     }
 
     /** @throws ProblemException {@code queue-full} or {@code job-not-yours} */
-    static boolean isApplied(QueueLog log, RecordVerdict verdict) {
+    public static boolean isApplied(QueueLog log, RecordVerdict verdict) {
         return switch (verdict.kind()) {
             case APPLIED -> true;
             case IGNORED, DUPLICATE -> false;

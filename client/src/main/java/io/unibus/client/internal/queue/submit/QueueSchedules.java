@@ -1,5 +1,8 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.submit;
 
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueViews;
+import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.internal.queue.cron.CronLine;
 import io.unibus.client.internal.queue.cron.CronText;
@@ -24,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Stores, lists and removes the schedules of a queue. The {@link ScheduleTicker} starts their jobs. Thread-safe. */
-final class QueueSchedules {
+public final class QueueSchedules {
     /** A full queue would apply the removal of a schedule, and then refuse the new one. */
     private static final double MAX_FULLNESS_TO_REPLACE = 0.75;
 
@@ -35,7 +38,7 @@ final class QueueSchedules {
     private final QueueResults results;
     private final QueueSubmitter submitter;
 
-    QueueSchedules(QueueLog log, QueueIdling idling, QueueViews views, QueueResults results, QueueSubmitter submitter) {
+    public QueueSchedules(QueueLog log, QueueIdling idling, QueueViews views, QueueResults results, QueueSubmitter submitter) {
         this.log = log;
         this.live = log.live();
         this.idling = idling;
@@ -44,7 +47,7 @@ final class QueueSchedules {
         this.submitter = submitter;
     }
 
-    JobSchedule put(String name, String cron, ZoneId zone, JobRequest given) {
+    public JobSchedule put(String name, String cron, ZoneId zone, JobRequest given) {
         JobRequest request = withGroupToSkip(name, given);
         log.host().epochs().ownRights().requireCall(request.service());
         if (request.ifBusy() != IfBusy.REPLACE
@@ -92,12 +95,12 @@ final class QueueSchedules {
         return both.offer(record, QueueBatch.MAX_RECORD_BYTES) ? both : alone;
     }
 
-    List<JobSchedule> list() {
+    public List<JobSchedule> list() {
         return idling.atEnd(state ->
                 state.schedules().values().stream().map(views::scheduleOf).toList());
     }
 
-    Optional<JobRequest> requestOf(String name) {
+    public Optional<JobRequest> requestOf(String name) {
         return idling.atEnd(state -> Optional.ofNullable(state.schedules().get(name)))
                 .flatMap(schedule -> BoundedWaits.awaitRead(
                                 log.host().runtime(),
@@ -108,7 +111,7 @@ final class QueueSchedules {
                                 schedule, signed, log.host().files())));
     }
 
-    boolean remove(String name) {
+    public boolean remove(String name) {
         idling.awaitStart();
         return QueueRefusals.write(log, new QueueRecord.Unschedule(name));
     }

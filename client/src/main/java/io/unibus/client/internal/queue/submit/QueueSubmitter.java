@@ -1,5 +1,7 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.submit;
 
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.UnreachableException;
@@ -29,7 +31,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Writes new jobs into a queue. Thread-safe. */
-final class QueueSubmitter {
+public final class QueueSubmitter {
     private final QueueLog log;
     private final LiveLedger live;
     private final QueueIdling idling;
@@ -37,7 +39,7 @@ final class QueueSubmitter {
     private final RerunKeys reruns;
     private final CancelledKeys cancelled;
 
-    QueueSubmitter(QueueLog log, QueueIdling idling, QueueResults results, QueueHandle.Factory handles) {
+    public QueueSubmitter(QueueLog log, QueueIdling idling, QueueResults results, QueueHandle.Factory handles) {
         this.log = log;
         this.live = log.live();
         this.idling = idling;
@@ -46,7 +48,7 @@ final class QueueSubmitter {
         this.cancelled = new CancelledKeys(log, idling, results);
     }
 
-    JobHandle submit(JobRequest request) {
+    public JobHandle submit(JobRequest request) {
         return store(prepareKeys(List.of(request)).get(0));
     }
 
@@ -101,7 +103,7 @@ final class QueueSubmitter {
         return !QueueFiles.needsFile(request);
     }
 
-    List<JobHandle> submitAll(List<JobRequest> requests) {
+    public List<JobHandle> submitAll(List<JobRequest> requests) {
         List<JobRequest> given = List.copyOf(requests);
         given.forEach(request -> JobRequests.requireSupported(log.host(), request));
         // Only its headers can make a job too large, which must show before the first is stored.

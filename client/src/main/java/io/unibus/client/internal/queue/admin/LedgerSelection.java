@@ -1,5 +1,7 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.admin;
 
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.inspect.JobChange;

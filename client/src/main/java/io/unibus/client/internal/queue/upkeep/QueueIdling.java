@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.upkeep;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.codec.binary.BinaryId;
@@ -22,7 +22,7 @@ import java.util.function.Function;
  * Stops following a busy queue that the program does not use, until its next use. A quiet queue is always followed: it costs little,
  * and may have no other member for its upkeep. Thread-safe.
  */
-final class QueueIdling implements LedgerObserver {
+public final class QueueIdling implements LedgerObserver {
     private static final long IDLE_NANOS = Duration.ofMinutes(1).toNanos();
 
     /** The traffic since the last use from which a queue is busy. */
@@ -55,14 +55,14 @@ final class QueueIdling implements LedgerObserver {
     private final AtomicBoolean wasResumed = new AtomicBoolean();
 
     /** @param isInUse returns whether this client works, waits or writes */
-    QueueIdling(QueueLog log, BooleanSupplier isInUse) {
+    public QueueIdling(QueueLog log, BooleanSupplier isInUse) {
         this.log = log;
         this.live = log.live();
         this.isInUse = isInUse;
     }
 
     /** Notes a use by the program, which ends a pause. Returns whether the ledger has yet to catch up after one. Never blocks. */
-    boolean noteUse() {
+    public boolean noteUse() {
         synchronized (live) {
             usedAt = live.clock().now();
             traffic = 0;
@@ -78,7 +78,7 @@ final class QueueIdling implements LedgerObserver {
     }
 
     /** Notes a use, and waits until the ledger is current. */
-    void awaitStart() {
+    public void awaitStart() {
         noteUse();
         if (!live.isCurrent()) {
             log.reader().awaitCurrent();
@@ -86,12 +86,12 @@ final class QueueIdling implements LedgerObserver {
     }
 
     /** Notes a use, and reads the ledger once it has all that the log has now. */
-    <T> T atEnd(Function<LedgerState, T> query) {
+    public <T> T atEnd(Function<LedgerState, T> query) {
         noteUse();
         return log.atEnd(query);
     }
 
-    void watch(LedgerJob job) {
+    public void watch(LedgerJob job) {
         synchronized (live) {
             if (job.isOpen()) {
                 watched.add(job.id());

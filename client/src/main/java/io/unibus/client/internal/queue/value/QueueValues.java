@@ -1,5 +1,7 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.value;
 
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
@@ -17,13 +19,13 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** The values of a queue, as a program uses them. Thread-safe. */
-final class QueueValues implements RoomValues {
+public final class QueueValues implements RoomValues {
     private final QueueLog log;
     private final QueueIdling idling;
     private final ValueWatches watches;
     private final SpaceReserve reserve;
 
-    QueueValues(QueueLog log, QueueIdling idling, ValueWatches watches, SpaceReserve reserve) {
+    public QueueValues(QueueLog log, QueueIdling idling, ValueWatches watches, SpaceReserve reserve) {
         this.log = log;
         this.idling = idling;
         this.watches = watches;

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.admin;
 
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
@@ -20,7 +20,7 @@ import java.util.Optional;
  * The last take of each worker that this client has read. Only takes show a worker's rate limit and whom it allows. Guarded by the
  * ledger's monitor.
  */
-final class RecentTakes implements LedgerObserver {
+public final class RecentTakes implements LedgerObserver {
     private static final int MAX_ENTRIES = 256;
 
     /** @param time by the worker's clock */
@@ -58,7 +58,7 @@ final class RecentTakes implements LedgerObserver {
     }
 
     /** Returns at most one take for each instance, the latest first. A member is named once for each of its instances. */
-    List<SeenTake> of(String service, List<Endpoint> instances) {
+    public List<SeenTake> of(String service, List<Endpoint> instances) {
         List<SeenTake> latestFirst = new ArrayList<>(takes.values());
         Collections.reverse(latestFirst);
         List<Endpoint> left = new ArrayList<>(instances);

@@ -1,5 +1,6 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.admin;
 
+import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.codec.binary.BinaryId;
@@ -11,14 +12,14 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
 
 /** Says to which jobs each change applies and who may make it, for single jobs and for selections. Thread-safe. */
-final class JobControls {
+public final class JobControls {
     private final QueueLog log;
 
-    JobControls(QueueLog log) {
+    public JobControls(QueueLog log) {
         this.log = log;
     }
 
-    static QueueRecord recordOf(JobChange change, BinaryId job) {
+    public static QueueRecord recordOf(JobChange change, BinaryId job) {
         return switch (change) {
             case RETRY -> new QueueRecord.Retry(job);
             case FORGET -> new QueueRecord.Forget(job);
@@ -30,7 +31,7 @@ final class JobControls {
     }
 
     /** Returns whether a change would have an effect on a job in one of its phases. Call it with the ledger's monitor. */
-    static boolean affects(JobChange change, LedgerJob job) {
+    public static boolean affects(JobChange change, LedgerJob job) {
         return switch (change) {
             case RETRY -> job.undo().stage() != JobUndo.Stage.FINISHED;
             case FORGET -> true;
@@ -41,33 +42,33 @@ final class JobControls {
         };
     }
 
-    static boolean isOnlyForManagers(JobChange change) {
+    public static boolean isOnlyForManagers(JobChange change) {
         return change == JobChange.FORCE_CANCEL || change == JobChange.ACCEPT_NEW_PATH;
     }
 
     /** Throws {@code queue-not-upgraded} if the queue lacks a change. */
-    void requireSupported(JobChange change) {
+    public void requireSupported(JobChange change) {
         if (recordOf(change, BinaryId.ZERO).needsSecondRules()) {
             log.host().requireSecondRules("ways to run a job now, force its cancel or accept its new path");
         }
     }
 
     /** Returns whether this member may control all jobs of a service. */
-    boolean manages(String service) {
+    public boolean manages(String service) {
         OwnRights own = log.host().epochs().ownRights();
         return log.host().hasSecondRules()
                 ? own.granted().mayManage(service)
                 : own.chain().isOwner(own.self());
     }
 
-    void requireManaging(String service) {
+    public void requireManaging(String service) {
         if (!manages(service)) {
             throw log.host().epochs().ownRights().missing("manage:" + service);
         }
     }
 
     /** Pauses or resumes a service, and returns whether that has changed it. */
-    boolean setPaused(String service, boolean isPaused) {
+    public boolean setPaused(String service, boolean isPaused) {
         QueueRecord.Pause record = new QueueRecord.Pause(service, isPaused);
         log.host().requireSecondRules("pauses");
         requireManaging(service);
@@ -79,7 +80,7 @@ final class JobControls {
     }
 
     /** Throws if a job is of a kind that no retry takes. Call it with the ledger's monitor. */
-    static void requireRetriable(LedgerJob job) {
+    public static void requireRetriable(LedgerJob job) {
         if (job.undo().stage() == JobUndo.Stage.FINISHED) {
             throw new ProblemException(
                     409,

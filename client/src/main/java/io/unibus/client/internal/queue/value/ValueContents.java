@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.value;
 
 import io.unibus.client.CallException;
 import io.unibus.client.internal.queue.ledger.LedgerValue;

@@ -1,5 +1,6 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.admin;
 
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.internal.inspect.SpaceUse;
 import io.unibus.client.internal.inspect.SpaceUse.Holder;
 import io.unibus.client.internal.queue.conversation.QueueConversations;

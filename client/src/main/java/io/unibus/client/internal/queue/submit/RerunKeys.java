@@ -1,5 +1,6 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.submit;
 
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue;
+package io.unibus.client.internal.queue.value;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Tells the watches of a program which names have changed. They keep names, and no contents. Thread-safe; closed by its queue. */
-final class ValueWatches implements LedgerObserver {
+public final class ValueWatches implements LedgerObserver {
     /** The number of values that a watch fetches together. */
     private static final int READ_AHEAD = 32;
 
@@ -33,7 +33,7 @@ final class ValueWatches implements LedgerObserver {
     @GuardedBy("live")
     private final Set<Watch> open = new LinkedHashSet<>();
 
-    ValueWatches(QueueLog log) {
+    public ValueWatches(QueueLog log) {
         this.log = log;
         this.live = log.live();
     }
@@ -47,7 +47,7 @@ final class ValueWatches implements LedgerObserver {
         return watch;
     }
 
-    boolean isAnyOpen() {
+    public boolean isAnyOpen() {
         synchronized (live) {
             return !open.isEmpty();
         }
@@ -75,7 +75,7 @@ final class ValueWatches implements LedgerObserver {
     }
 
     /** Ends all waits. Call it after the ledger was closed. */
-    void close() {
+    public void close() {
         synchronized (live) {
             open.forEach(watch -> watch.event.complete(true));
         }
