@@ -56,8 +56,8 @@ final class JobSearchBenchmark {
                 admin.client(admin.url(), admin.profile().identity()).connect()) {
             JobQueue jobs = client.room(QUEUE).jobs();
             jobs.work(ServiceOffer.named("mail").concurrency(SLOTS), job -> {});
-            Wanted wanted =
-                    new Wanted(jobs.submit("nobody", "").id(), jobs.submit(mail(0)).id());
+            Wanted wanted = new Wanted(
+                    jobs.submit("nobody", "").id(), jobs.submit(mail(0)).id());
             for (int done = 1; done < count; done += BURST) {
                 List<JobHandle> burst = jobs.submitAll(IntStream.range(done, Math.min(count, done + BURST))
                         .mapToObj(JobSearchBenchmark::mail)

@@ -153,9 +153,9 @@ final class LongListsTest {
         scene.jobs(world.carol).work(ServiceOffer.named("row").concurrency(concurrency), job -> job.reply("ok"));
         scene.work(
                 world.bob,
-                job -> job.reply(String.valueOf(
-                        job.join(job.spawnAll("row", list(12_500, i -> JobRequest.to("row").text("row " + i))))
-                                .size())));
+                job -> job.reply(String.valueOf(job.join(job.spawnAll(
+                                "row", list(12_500, i -> JobRequest.to("row").text("row " + i))))
+                        .size())));
 
         assertThat(scene.submit(JOB).await(Duration.ofHours(1)).text()).isEqualTo("12500");
     }

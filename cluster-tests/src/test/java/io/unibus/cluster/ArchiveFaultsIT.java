@@ -105,7 +105,8 @@ final class ArchiveFaultsIT {
             site.endPeers();
             loseFrame(site.cluster(), site.logStream(), lostFrame);
             site.openQueue();
-            Retries.change("the deletion", "file-not-found", () -> site.room().files().delete(ballast.id()));
+            Retries.change(
+                    "the deletion", "file-not-found", () -> site.room().files().delete(ballast.id()));
             site.newWorker().begin();
             TeamJob later = mail(site.newManager(), 3_000);
             Timeline.print("trimming the log");
@@ -238,7 +239,8 @@ final class ArchiveFaultsIT {
         builder.command().addAll(List.of("--url=" + site.cluster().node(1).url(), "--identity=" + site.ownerSeed()));
         builder.environment()
                 .put("UNIBUS_JAR", tree.resolve("node/target/unibus.jar").toString());
-        builder.environment().put("XDG_CONFIG_HOME", scenario.directory("config").toString());
+        builder.environment()
+                .put("XDG_CONFIG_HOME", scenario.directory("config").toString());
         builder.environment().put("XDG_STATE_HOME", scenario.directory("state").toString());
         return builder;
     }

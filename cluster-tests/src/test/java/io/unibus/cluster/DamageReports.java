@@ -31,7 +31,8 @@ final class DamageReports {
 
     /** Leaves the finding of a flipped record on the disk of a stopped node, as 0.4 does. Only a running node finds a flip. */
     static void noteFlip(ClusterNode node, String stream, long sequence) throws IOException {
-        Files.writeString(node.dataDirectory().resolve("jetstream/damage.json"), """
+        Files.writeString(
+                node.dataDirectory().resolve("jetstream/damage.json"), """
                 {"format_version":1,"streams":[{"stream":"%s","found_at":"2026-12-30T10:00:00Z","phase":"damaged",
                  "faults":[{"text":"a record in block 1 has a wrong checksum or length","first":%d,"last":%d}]}]}
                 """.formatted(stream, sequence, sequence));

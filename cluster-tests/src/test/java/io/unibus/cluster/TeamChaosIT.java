@@ -84,21 +84,29 @@ final class TeamChaosIT {
         List<TeamSite.Worker> rivals = List.of(site.newWorker(), site.newWorker(), site.newWorker());
         site.closeQueue();
         for (int i = 0; i < 2; i++) { // the second makes a cut
-            assertThat(web.jobs().submit("nobody", "x".repeat(TeamSite.HALF_A_CUT)).cancel()).isTrue();
+            assertThat(web.jobs()
+                            .submit("nobody", "x".repeat(TeamSite.HALF_A_CUT))
+                            .cancel())
+                    .isTrue();
         }
         rivals.forEach(TeamSite.Worker::awaitReady);
         rivals.forEach(TeamSite.Worker::begin);
         StoredFile first = Await.value(
-                "an upload", HangLimit.DURATION, () -> web.files().listAll().stream().findFirst());
+                "an upload",
+                HangLimit.DURATION,
+                () -> web.files().listAll().stream().findFirst());
         Proc uploader = rivals.stream()
                 .filter(worker -> worker.endpoint().equals(first.sender()))
                 .flatMap(worker -> Proc.of(worker.process().pid()).stream())
                 .findFirst()
                 .orElseThrow();
         uploader.pause();
-        StoredFile second = Await.value("the upload of a rival", HangLimit.DURATION, () -> web.files().listAll().stream()
-                .filter(file -> !file.sender().equals(first.sender()))
-                .findFirst());
+        StoredFile second = Await.value(
+                "the upload of a rival",
+                HangLimit.DURATION,
+                () -> web.files().listAll().stream()
+                        .filter(file -> !file.sender().equals(first.sender()))
+                        .findFirst());
         uploader.resume();
         site.openQueue();
         return List.of(first.id(), second.id());
@@ -129,12 +137,15 @@ final class TeamChaosIT {
 
         String service = random.nextBoolean() ? TeamWorker.MAIL : TeamWorker.INDEX;
         replaceWorker(
-                site, traffic, event -> event.service().equals(service) && event.action().equals(TeamEvent.BEGIN));
+                site,
+                traffic,
+                event -> event.service().equals(service) && event.action().equals(TeamEvent.BEGIN));
         traffic.awaitProgress("after the faults");
     }
 
     /** Kills the next worker that begins some work, starts a new member in its place, and returns the dead one. */
-    private static TeamSite.Worker replaceWorker(TeamSite site, TeamTraffic traffic, Predicate<TeamEvent> work) throws IOException {
+    private static TeamSite.Worker replaceWorker(TeamSite site, TeamTraffic traffic, Predicate<TeamEvent> work)
+            throws IOException {
         int before = site.events().size();
         traffic.goOn();
         TeamEvent event = Await.value("a worker to be busy", HangLimit.DURATION, () -> {
@@ -175,8 +186,8 @@ final class TeamChaosIT {
         site.openQueue();
     }
 
-    private static void judgeRestored(TeamSite site, List<TeamJob> backedUp, List<TeamJob.Open> reports, TeamJob tooLate)
-            throws IOException {
+    private static void judgeRestored(
+            TeamSite site, List<TeamJob> backedUp, List<TeamJob.Open> reports, TeamJob tooLate) throws IOException {
         site.newWorker().begin();
         JobQueue web = site.newManager();
         List<TeamJob> jobs = new ArrayList<>(backedUp);

@@ -146,7 +146,8 @@ final class TeamJudge {
     private Stream<TeamEvent> lastAttempts(String service) {
         Map<String, Integer> last = events.stream().collect(toMap(TeamEvent::job, TeamEvent::attempt, Math::max));
         return events.stream()
-                .filter(event -> event.service().equals(service) && event.attempt() == last.getOrDefault(event.job(), 0));
+                .filter(event ->
+                        event.service().equals(service) && event.attempt() == last.getOrDefault(event.job(), 0));
     }
 
     private Stream<TeamJob> jobsOf(String service) {

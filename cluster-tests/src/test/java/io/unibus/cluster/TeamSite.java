@@ -122,7 +122,9 @@ final class TeamSite implements AutoCloseable {
     /** Opens the existing queue with a new client of its owner. */
     void openQueue() {
         UnibusClient client = connect(owner);
-        room = Retries.value("the queue", () -> client.room(client.controlPlane().rooms().get(0).roomId()));
+        room = Retries.value(
+                "the queue",
+                () -> client.room(client.controlPlane().rooms().get(0).roomId()));
     }
 
     /** Returns the queue as its owner sees it. */
@@ -173,7 +175,8 @@ final class TeamSite implements AutoCloseable {
         Retries.change(
                 "the invitation of " + name,
                 "member-exists",
-                () -> room().invite(identity.endpoint(), Optional.of(new MemberName(name)), MemberRights.parse(rights)));
+                () -> room().invite(
+                                identity.endpoint(), Optional.of(new MemberName(name)), MemberRights.parse(rights)));
         return identity;
     }
 
@@ -250,8 +253,7 @@ final class TeamSite implements AutoCloseable {
     /** Writes messages that make a cut, and in which no job ends. */
     void cut() {
         for (int i = 0; i < 2; i++) {
-            assertThat(room().publish(MessageType.BYTES, new byte[HALF_A_CUT]))
-                    .succeedsWithin(HangLimit.DURATION);
+            assertThat(room().publish(MessageType.BYTES, new byte[HALF_A_CUT])).succeedsWithin(HangLimit.DURATION);
         }
     }
 

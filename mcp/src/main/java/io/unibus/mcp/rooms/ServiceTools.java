@@ -159,7 +159,8 @@ final class ServiceTools {
         return jobs.find(arguments.text("job_id"))
                 .orElseThrow(() -> new ToolException(
                         "job-not-found",
-                        JobLookup.withLoss("This room has no such job. Check room and job_id; or it has expired", jobs)));
+                        JobLookup.withLoss(
+                                "This room has no such job. Check room and job_id; or it has expired", jobs)));
     }
 
     private static JsonMap outcome(JobQueue jobs, JobHandle job, ToolClock clock) {

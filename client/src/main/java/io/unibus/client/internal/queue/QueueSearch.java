@@ -1,8 +1,5 @@
 package io.unibus.client.internal.queue;
 
-import io.unibus.client.internal.queue.submit.QueueHandle;
-import io.unibus.client.internal.queue.upkeep.QueueIdling;
-import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.archive.BlockFilter;
@@ -14,6 +11,9 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.search.JobFilter;
 import io.unibus.client.internal.queue.search.QueueScan;
 import io.unibus.client.internal.queue.story.StoryReader;
+import io.unibus.client.internal.queue.submit.QueueHandle;
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;

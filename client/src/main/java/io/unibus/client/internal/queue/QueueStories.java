@@ -1,6 +1,5 @@
 package io.unibus.client.internal.queue;
 
-import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.inspect.JobStories;
@@ -12,6 +11,7 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.search.QueueRetention;
 import io.unibus.client.internal.queue.story.JobOutline;
 import io.unibus.client.internal.queue.story.StoryReader;
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;

@@ -175,7 +175,8 @@ final class RunEnding {
 
     /** Returns a working step that the run must not end without: it has an undo, or the job would be done without its effect. */
     Optional<RunOperation> wantedStep(boolean hasSucceeded) {
-        boolean endsJob = hasSucceeded && !hasStopped() && run.net().divergence().isEmpty();
+        boolean endsJob =
+                hasSucceeded && !hasStopped() && run.net().divergence().isEmpty();
         return run.open()
                 .working()
                 .filter(step -> step.option.undoOfStored().isPresent() || (endsJob && !step.thread.isInterrupted()))

@@ -1,6 +1,5 @@
 package io.unibus.client.internal.queue.admin;
 
-import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.chain.OwnRights;
 import io.unibus.client.internal.codec.binary.BinaryId;
@@ -10,6 +9,7 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.view.QueueRefusals;
 
 /** Says to which jobs each change applies and who may make it, for single jobs and for selections. Thread-safe. */
 public final class JobControls {

@@ -1,7 +1,5 @@
 package io.unibus.client.internal.queue.admin;
 
-import io.unibus.client.internal.queue.upkeep.QueueIdling;
-import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.inspect.JobChange;
 import io.unibus.client.internal.inspect.JobSelection;
@@ -14,6 +12,8 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.job.JobPhase;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.unibus.client.internal.queue.admin;
 
-import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.internal.inspect.StartObstacle;
 import io.unibus.client.internal.inspect.StartObstacle.Kind;
 import io.unibus.client.internal.queue.admin.RecentTakes.SeenTake;
@@ -14,6 +13,7 @@ import io.unibus.client.internal.queue.log.QueueMembers;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.StartLimit;
 import io.unibus.client.internal.queue.record.TenantLimits;
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import java.time.Duration;

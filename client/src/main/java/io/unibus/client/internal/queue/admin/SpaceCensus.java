@@ -1,6 +1,5 @@
 package io.unibus.client.internal.queue.admin;
 
-import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.internal.inspect.SpaceUse;
 import io.unibus.client.internal.inspect.SpaceUse.Holder;
 import io.unibus.client.internal.queue.conversation.QueueConversations;
@@ -10,6 +9,7 @@ import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
 import io.unibus.client.internal.queue.ledger.QueueSpace;
 import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.job.JobPhase;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -78,7 +78,8 @@ public final class BlockFilter {
 
     /** @param digits six or more hexadecimal ones */
     public BlockFilter idPrefix(String digits) {
-        return new BlockFilter(with(ids, IntStream.of(HexFormat.fromHexDigits(digits, 0, DIGITS))), traits, earliest, latest);
+        return new BlockFilter(
+                with(ids, IntStream.of(HexFormat.fromHexDigits(digits, 0, DIGITS))), traits, earliest, latest);
     }
 
     public BlockFilter service(String service) {

@@ -12,14 +12,27 @@ import java.nio.ByteBuffer;
  */
 @SuppressWarnings("ArrayRecordComponent")
 record BlockHead(
-        long firstEnd, long lastEnd, long firstPosition, long lastPosition, int rawBytes, int packedBytes, int[] clues) {
+        long firstEnd,
+        long lastEnd,
+        long firstPosition,
+        long lastPosition,
+        int rawBytes,
+        int packedBytes,
+        int[] clues) {
     /** More than the largest job needs with its records. */
     static final int MAX_BYTES = 128 << 20;
 
     static final int CLUE_BYTES = 3;
 
     static BlockHead read(BinaryInput in) {
-        return new BlockHead(in.time(), in.time(), in.number(), in.number(), in.count(MAX_BYTES), in.count(MAX_BYTES), cluesIn(in.bytes()));
+        return new BlockHead(
+                in.time(),
+                in.time(),
+                in.number(),
+                in.number(),
+                in.count(MAX_BYTES),
+                in.count(MAX_BYTES),
+                cluesIn(in.bytes()));
     }
 
     private static int[] cluesIn(byte[] bytes) {

@@ -45,8 +45,8 @@ final class ConversationDeletion {
     /** Returns whether there were turns. The marks come first, so that a repetition still finds the jobs of an interrupted deletion. */
     boolean run() {
         log.host().epochs().ownRights().requireSend();
-        List<LedgerJob> ofGroup =
-                jobsWhere(BlockFilter.ANY.group(group), job -> job.terms().group().equals(group));
+        List<LedgerJob> ofGroup = jobsWhere(
+                BlockFilter.ANY.group(group), job -> job.terms().group().equals(group));
         List<StoredTurn> turns = stored();
         Set<BinaryId> jobs = withDescendants(ofGroup, jobsOf(turns, ofGroup));
         List<BinaryId> unmarked = new MarkWriter(log).put(jobs);

@@ -85,15 +85,18 @@ public final class SignalCheck {
     /** Looks before the signal wakes the job, whose next take clears its label. It refuses only by the whole log. */
     private Look lookBefore() {
         return query(this::lookAt)
-                .filter(look -> live.isListening()
-                        && (look.prospect() == Prospect.HEARD || look.prospect() == Prospect.LIKELY))
+                .filter(look ->
+                        live.isListening() && (look.prospect() == Prospect.HEARD || look.prospect() == Prospect.LIKELY))
                 .orElseGet(() -> log.atEnd(state ->
                         state.job(signal.job()).map(this::lookAt).orElseGet(() -> new Look(Prospect.LIKELY, 0, 0, 0))));
     }
 
     private Look lookAt(LedgerJob job) {
         return new Look(
-                prospectOf(job), job.due(), job.stepCount(), job.flow().signals().size());
+                prospectOf(job),
+                job.due(),
+                job.stepCount(),
+                job.flow().signals().size());
     }
 
     private Prospect prospectAfter(Look before) {

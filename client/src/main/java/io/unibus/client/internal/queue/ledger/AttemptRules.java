@@ -74,7 +74,9 @@ final class AttemptRules {
         state.clearWait(job);
         if (record instanceof QueueRecord.Done done) {
             finish(job, new RecordRef(id, state.position, done.result().file()));
-            if (state.hasSecondRules && job.origin().isPresent() && done.result().file().isPresent()) {
+            if (state.hasSecondRules
+                    && job.origin().isPresent()
+                    && done.result().file().isPresent()) {
                 state.archive.keepResult(done.result(), holder.id().sender(), now, state.position);
             }
         } else if (job.isCancelling) {

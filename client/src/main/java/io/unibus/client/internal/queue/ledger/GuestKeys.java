@@ -33,6 +33,8 @@ final class GuestKeys {
 
     /** Returns the count that a {@link #release} would leave. */
     long count(Predicate<DoneJob> isYoung) {
-        return ofOtherJobs + done.size() - done.stream().takeWhile(isYoung.negate()).count();
+        return ofOtherJobs
+                + done.size()
+                - done.stream().takeWhile(isYoung.negate()).count();
     }
 }

@@ -52,8 +52,8 @@ public final class LedgerState {
     final Map<BinaryId, DoneJob> done = new LinkedHashMap<>();
 
     /** The done jobs that are remembered only for their files, oldest first. */
-    private final Set<DoneJob> doneWithoutKey = new TreeSet<>(
-            Comparator.comparingLong(DoneJob::position).thenComparing(job -> job.id().toString()));
+    private final Set<DoneJob> doneWithoutKey = new TreeSet<>(Comparator.comparingLong(DoneJob::position)
+            .thenComparing(job -> job.id().toString()));
 
     /** The ids of jobs by the ids of their keys. */
     final Map<BinaryId, BinaryId> keys = new HashMap<>();

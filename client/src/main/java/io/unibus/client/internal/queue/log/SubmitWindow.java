@@ -76,7 +76,10 @@ public final class SubmitWindow {
             synchronized (log.live()) {
                 mayMix = Optional.of(passing.write.size() <= frameBytes
                         && staying.write.size() <= frameBytes
-                        && log.live().state().space().staysWithin(QueueShares.FOR_JOBS, WEIGHT_OF_BYTE * bytes, 2 * bytes));
+                        && log.live()
+                                .state()
+                                .space()
+                                .staysWithin(QueueShares.FOR_JOBS, WEIGHT_OF_BYTE * bytes, 2 * bytes));
             }
         }
         return mayMix.orElseThrow();
@@ -84,7 +87,8 @@ public final class SubmitWindow {
 
     private boolean takesKeys() {
         if (takesKeys.isEmpty()) {
-            boolean isGuest = !keyed.stream().allMatch(log.host().epochs().ownRights().granted()::mayManage);
+            boolean isGuest =
+                    !keyed.stream().allMatch(log.host().epochs().ownRights().granted()::mayManage);
             synchronized (log.live()) {
                 LedgerState state = log.live().state();
                 takesKeys = Optional.of(!state.hasSecondRules() || hasSpaceForKeys(state, isGuest));

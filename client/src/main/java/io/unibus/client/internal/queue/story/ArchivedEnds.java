@@ -51,7 +51,8 @@ final class ArchivedEnds {
         this.after = after;
         this.through = through;
         this.lostThrough = through;
-        this.expiry = log.host().runtime().millis() - log.host().policy().maxAge().toMillis();
+        this.expiry =
+                log.host().runtime().millis() - log.host().policy().maxAge().toMillis();
     }
 
     static ArchivedEnds between(QueueLog log, FeedCursor after, LedgerState checkpoint) {
@@ -104,7 +105,8 @@ final class ArchivedEnds {
     Optional<Doubt> advance() {
         while (doubt.isEmpty()
                 && !unread.isEmpty()
-                && unread.element().position() <= next().map(LedgerJob::endPosition).orElse(through)) {
+                && unread.element().position()
+                        <= next().map(LedgerJob::endPosition).orElse(through)) {
             read(unread.element());
         }
         Optional<Doubt> arisen = doubt;

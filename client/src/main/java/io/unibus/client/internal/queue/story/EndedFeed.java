@@ -284,6 +284,7 @@ final class EndedFeed implements StoryFeed {
         Optional<RecordFetcher> fetcher = isInLog ? Optional.of(replay.fetcher) : Optional.empty();
         return wanted.apply(job)
                 .map(details -> JobOutline.of(replay.ledger.state(), job, details))
-                .map(outline -> StoryBuilder.build(outline, JobRecords.fetch(log, fetcher, outline, Integer.MAX_VALUE)));
+                .map(outline ->
+                        StoryBuilder.build(outline, JobRecords.fetch(log, fetcher, outline, Integer.MAX_VALUE)));
     }
 }

@@ -63,7 +63,9 @@ record FeedCursor(long position, int untold, Instant time, BinaryId digest) {
 
     /** Returns the time after which only a restored log can have ended a job before this place. A writer's clock may be a little ahead. */
     long latestEnd() {
-        return digest.equals(BinaryId.ZERO) ? Long.MAX_VALUE : time.plusSeconds(60).toEpochMilli();
+        return digest.equals(BinaryId.ZERO)
+                ? Long.MAX_VALUE
+                : time.plusSeconds(60).toEpochMilli();
     }
 
     boolean isContradictedBy(StoredFrame frame) {

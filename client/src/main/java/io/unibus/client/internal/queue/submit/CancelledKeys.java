@@ -1,6 +1,5 @@
 package io.unibus.client.internal.queue.submit;
 
-import io.unibus.client.internal.queue.upkeep.QueueIdling;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.JobUndo;
@@ -9,6 +8,7 @@ import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.unibus.client.internal.queue.submit;
 
-import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.file.StoredFile;
@@ -21,6 +20,7 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.search.QueueRetention;
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
@@ -114,8 +114,8 @@ public final class QueueResults implements LedgerObserver {
     private void search() {
         Set<BinaryId> lost =
                 waiters.jobs().stream().filter(this::isLost).collect(Collectors.toCollection(LinkedHashSet::new));
-        List<LedgerJob> found = new ArrayList<>(
-                log.ended().latest(BlockFilter.ANY.ids(lost), job -> lost.contains(job.id()), lost.size(), lost.size()));
+        List<LedgerJob> found = new ArrayList<>(log.ended()
+                .latest(BlockFilter.ANY.ids(lost), job -> lost.contains(job.id()), lost.size(), lost.size()));
         found.forEach(job -> lost.remove(job.id()));
         lost.forEach(id -> log.ended().findByResult(id, Optional.empty()).ifPresent(found::add));
         synchronized (live) {

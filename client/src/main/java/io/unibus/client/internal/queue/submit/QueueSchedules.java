@@ -1,8 +1,5 @@
 package io.unibus.client.internal.queue.submit;
 
-import io.unibus.client.internal.queue.upkeep.QueueIdling;
-import io.unibus.client.internal.queue.view.QueueViews;
-import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.internal.queue.cron.CronLine;
 import io.unibus.client.internal.queue.cron.CronText;
@@ -15,6 +12,9 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueRefusals;
+import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.internal.queue.worker.ScheduleTicker;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.IfBusy;
@@ -38,7 +38,8 @@ public final class QueueSchedules {
     private final QueueResults results;
     private final QueueSubmitter submitter;
 
-    public QueueSchedules(QueueLog log, QueueIdling idling, QueueViews views, QueueResults results, QueueSubmitter submitter) {
+    public QueueSchedules(
+            QueueLog log, QueueIdling idling, QueueViews views, QueueResults results, QueueSubmitter submitter) {
         this.log = log;
         this.live = log.live();
         this.idling = idling;

@@ -1,7 +1,5 @@
 package io.unibus.client.internal.queue.submit;
 
-import io.unibus.client.internal.queue.upkeep.QueueIdling;
-import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.UnreachableException;
@@ -18,6 +16,8 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.SubmitWindow;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.JobHandle;

@@ -1,12 +1,12 @@
 package io.unibus.client.internal.queue.submit;
 
-import io.unibus.client.internal.queue.upkeep.QueueIdling;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.JobRequests;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobRequest;
 import java.util.HashSet;

@@ -1,7 +1,5 @@
 package io.unibus.client.internal.queue.value;
 
-import io.unibus.client.internal.queue.upkeep.QueueIdling;
-import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
@@ -9,6 +7,8 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.upkeep.QueueIdling;
+import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.job.RoomValues;
 import io.unibus.client.job.SharedValue;
 import io.unibus.client.job.ValueWatch;

@@ -1,7 +1,6 @@
 package io.unibus.client.internal.queue.value;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.client.internal.queue.flow.SignalCheck;
 import io.unibus.client.internal.queue.flow.SignalLabel;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -15,6 +14,7 @@ import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.question.StoredQuestion;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueShares;
+import io.unibus.client.internal.queue.view.QueueRefusals;
 import io.unibus.protocol.Endpoint;
 import java.util.List;
 import java.util.Optional;

@@ -143,7 +143,8 @@ final class ChildPlans {
         long entries = count * waits.query(job -> log.live().state().entryWeight()) + added.nameBytes();
         if (entries > shareOf(sizes.stateBytes()) || count * LEAST_RESULT_CHARGE > shareOf(sizes.budget())) {
             throw tooMany(count + " children can never fit into this queue: let an owner run `unibus room resize "
-                    + queue + " --history-bytes " + mebibytesFor(count, entries + added.nameBytes()) + "M`, and retry the job");
+                    + queue + " --history-bytes " + mebibytesFor(count, entries + added.nameBytes())
+                    + "M`, and retry the job");
         }
     }
 

@@ -42,7 +42,11 @@ final class ChildSpace {
                     .getBytes(StandardCharsets.UTF_8)
                     .length;
             return new Claim(
-                    weight + CHILD_WEIGHT + entryWeight + texts + child.child().terms().team().weight(),
+                    weight
+                            + CHILD_WEIGHT
+                            + entryWeight
+                            + texts
+                            + child.child().terms().team().weight(),
                     charge + QueueRecordCodec.encode(child).length + RESULT_CHARGE);
         }
     }

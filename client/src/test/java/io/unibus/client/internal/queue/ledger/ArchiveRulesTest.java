@@ -36,7 +36,12 @@ final class ArchiveRulesTest {
     private Optional<ArchiveFile> file(long size) {
         return size == 0
                 ? Optional.empty()
-                : Optional.of(new ArchiveFile(new BinaryId(++files, 0), size, log.now, log.now, log.state().position()));
+                : Optional.of(new ArchiveFile(
+                        new BinaryId(++files, 0),
+                        size,
+                        log.now,
+                        log.now,
+                        log.state().position()));
     }
 
     /** Lets a job end, makes a cut, and returns a record for that. */

@@ -130,7 +130,12 @@ final class RandomBatches {
     private Optional<ArchiveFile> archiveFile() {
         return oneIn(4)
                 ? Optional.empty()
-                : Optional.of(new ArchiveFile(new BinaryId(random.nextLong(), 2), random.nextInt(8 << 20), 0, log.now, log.state().position()));
+                : Optional.of(new ArchiveFile(
+                        new BinaryId(random.nextLong(), 2),
+                        random.nextInt(8 << 20),
+                        0,
+                        log.now,
+                        log.state().position()));
     }
 
     private QueueRecord.Submit ifBusy(BusyRule choice) {
