@@ -106,7 +106,7 @@ final class JobArchiveIT {
         assertThat(scene.run("bob", "job list queue", "--archive", file.toString())
                         .err())
                 .contains("another command");
-        assertThat(succeed("job show queue --step draft " + ids.get(0))).contains("x".repeat(4_000));
+        assertThat(succeed("job show queue --json --step draft " + ids.get(0))).contains("x".repeat(4_000));
 
         follower.destroyForcibly().waitFor();
         for (int round = 0; round < ROUNDS / 2; round++) {
