@@ -6,6 +6,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQuery;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
@@ -56,8 +57,9 @@ final class JobSearchBenchmark {
                 admin.client(admin.url(), admin.profile().identity()).connect()) {
             JobQueue jobs = client.room(QUEUE).jobs();
             jobs.work(ServiceOffer.named("mail").concurrency(SLOTS), job -> {});
-            Wanted wanted = new Wanted(
-                    jobs.submit("nobody", "").id(), jobs.submit(mail(0)).id());
+            // For a job that is due, the command would also wait for the workers to announce themselves.
+            JobHandle open = jobs.submit(JobRequest.to("mail").delay(Duration.ofHours(1)));
+            Wanted wanted = new Wanted(open.id(), jobs.submit(mail(0)).id());
             for (int done = 1; done < count; done += BURST) {
                 List<JobHandle> burst = jobs.submitAll(IntStream.range(done, Math.min(count, done + BURST))
                         .mapToObj(JobSearchBenchmark::mail)

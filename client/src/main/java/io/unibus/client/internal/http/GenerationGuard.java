@@ -144,7 +144,7 @@ final class GenerationGuard {
 
     /** Stores all sightings, or throws. No request may go out before that, since a restart would forget them. */
     void save() {
-        for (SeenGeneration sighting : unsaved) {
+        for (SeenGeneration sighting = unsaved.peek(); sighting != null; sighting = unsaved.peek()) {
             memory.keep(sighting);
             unsaved.remove(sighting);
         }
