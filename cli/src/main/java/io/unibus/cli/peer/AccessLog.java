@@ -32,6 +32,8 @@ public final class AccessLog implements OperationHook {
     /** A caller can ask for a service of any name. */
     private static final int MAX_NAME_LENGTH = 256;
 
+    private static final long PAUSE_MILLIS = 1_000;
+
     private final Path file;
     private final Consumer<String> operator;
 
@@ -63,16 +65,29 @@ public final class AccessLog implements OperationHook {
 
     @Override
     public EndListener begin(BusOperation operation) {
-        long start = System.nanoTime();
-        if (!write(operation, "started", json -> {})) {
-            throw new CallException(
-                    CallException.FAILED,
-                    "the service cannot write its access log, so it has started nothing: tell its operator");
+        while (!write(operation, "started", json -> {})) {
+            if (operation.jobId().isEmpty() || !pause()) {
+                throw new CallException(
+                        CallException.FAILED,
+                        "the service cannot write its access log, so it has started nothing: tell its operator");
+            }
         }
+        long start = System.nanoTime();
         return failure -> write(
                 operation,
                 failure.map(AccessLog::outcomeOf).orElse("ok"),
                 json -> json.field("duration_ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start)));
+    }
+
+    /** Holds a job back, since a failure would use up its attempts. Returns false once its attempt is stopped. */
+    private static boolean pause() {
+        try {
+            Thread.sleep(PAUSE_MILLIS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
     public void refused(Subject room, RefusedCall call) {
@@ -125,7 +140,7 @@ public final class AccessLog implements OperationHook {
             isTorn = false;
         } catch (IOException e) {
             if (!isFailing) {
-                operator.accept(describe(e) + ": new calls and jobs fail until it can be written again");
+                operator.accept(describe(e) + ": new calls fail, and jobs wait, until it can be written again");
             }
             isFailing = true;
             isTorn |= file.toFile().length() > length;

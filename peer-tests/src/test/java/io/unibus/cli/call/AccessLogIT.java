@@ -2,14 +2,19 @@ package io.unibus.cli.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +58,27 @@ final class AccessLogIT {
             Files.delete(log);
             assertThat(scene.run("alice", "call team act now").exitCode()).isZero();
             assertThat(linesOf(log, scene)).containsExactly("team act Alice started", "team act Alice ok");
+        }
+    }
+
+    @Test
+    void jobWaitsForItsLineAndUsesNoAttempt(@TempDir Path directory) throws Exception {
+        Path log = directory.resolve("access.log");
+        try (ServiceScene scene = new ServiceScene()) {
+            JobQueue jobs = scene.queue("jobs", 8 << 20).jobs();
+            Process serve = scene.start("bob", "serve jobs echo --jobs --access-log " + log, "--", "cat");
+            Iterator<String> errors =
+                    serve.errorReader(StandardCharsets.UTF_8).lines().iterator();
+            assertThat(errors.next()).contains("echo in jobs");
+            Files.delete(log);
+            Files.createDirectory(log);
+
+            JobHandle job = jobs.submit(JobRequest.to("echo").text("once").attempts(1));
+            assertThat(errors.next()).contains("cannot write the access log");
+            Files.delete(log);
+
+            assertThat(job.await(HangLimit.DURATION).text()).isEqualTo("once");
+            assertThat(Files.readString(log)).contains("started", job.id());
         }
     }
 
