@@ -201,6 +201,8 @@ final class TenantWorkersTest {
 
         assertIgnored(world.carol, job);
         assertIgnored(world.carol, job);
+        // A job that a signal has woken shows its wait only when it has parked again.
+        world.time.pass(Duration.ofSeconds(8));
 
         assertThat(signal(world.bob, job)).isEqualTo(SignalOutcome.ACCEPTED);
         assertThat(job.await(MOMENT).text()).isEqualTo("bob");
