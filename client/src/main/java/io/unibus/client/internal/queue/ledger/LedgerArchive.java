@@ -8,7 +8,6 @@ import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -35,7 +34,7 @@ public final class LedgerArchive {
     private final List<Segment> jobs = new ArrayList<>();
     private final List<Segment> values = new ArrayList<>();
 
-    /** The results of children that are files of their own. They count as values. */
+    /** The results of children that are files of their own. They count as values, but go first, so that a large family displaces nothing else. */
     private final List<Segment> results = new ArrayList<>();
 
     private final List<List<Segment>> lists = List.of(jobs, values, results);
@@ -63,11 +62,13 @@ public final class LedgerArchive {
         forgottenThrough = Math.max(forgottenThrough, position);
     }
 
-    /** Keeps the file of a child's result beyond the end of its parent, unless even the loss of all values would make no space for it. */
+    /** Keeps the file of a child's result beyond the end of its parent, unless even the loss of all such files would make no space for it. */
     void keepResult(QueueContent result, Endpoint worker, long now, long position) {
-        long ofJobs = jobs.stream().mapToLong(listed -> listed.file().charge()).sum();
+        long ofOthers = Stream.concat(jobs.stream(), values.stream())
+                .mapToLong(listed -> listed.file().charge())
+                .sum();
         ArchiveFile.ofResult(result, now, position)
-                .filter(file -> ofJobs + file.charge() <= budget())
+                .filter(file -> ofOthers + file.charge() <= budget())
                 .ifPresentOrElse(
                         file -> results.add(new Segment(file, worker, now)),
                         () -> valuesLostUntil = Math.max(valuesLostUntil, now));
@@ -114,9 +115,8 @@ public final class LedgerArchive {
 
     private void dropBeyond(long bytes, long now) {
         for (long left = charge(); left > bytes || count() > MAX_SEGMENTS; ) {
-            Optional<List<Segment>> ofValues = Stream.of(values, results)
-                    .filter(list -> !list.isEmpty())
-                    .min(Comparator.comparingLong(list -> list.get(0).file().lastPosition()));
+            Optional<List<Segment>> ofValues =
+                    Stream.of(results, values).filter(list -> !list.isEmpty()).findFirst();
             ArchiveFile oldest = ofValues.orElse(jobs).remove(0).file();
             left -= oldest.charge();
             if (ofValues.isPresent()) {
@@ -195,8 +195,9 @@ public final class LedgerArchive {
         return List.copyOf(values);
     }
 
+    /** Returns all its files, in the order in which they would be dropped for space. */
     public Stream<Segment> segments() {
-        return lists.stream().flatMap(List::stream);
+        return Stream.of(results, values, jobs).flatMap(List::stream);
     }
 
     public Stream<ArchiveFile> files() {

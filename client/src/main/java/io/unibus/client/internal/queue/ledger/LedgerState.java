@@ -345,19 +345,25 @@ public final class LedgerState {
 
     /** Returns the ids of the stored files that it needs, ascending. */
     public List<String> files() {
+        Set<String> files = filesOutsideArchive();
+        archive.files().forEach(file -> files.add(file.id().toString()));
+        return List.copyOf(files);
+    }
+
+    /** Returns the ids of the files that it would need without its archive. */
+    public Set<String> filesOutsideArchive() {
         Set<String> files = new TreeSet<>();
         Consumer<Optional<BinaryId>> add = file -> file.ifPresent(id -> files.add(id.toString()));
         schedules
                 .values()
                 .forEach(schedule -> add.accept(schedule.source().record().file()));
         done.values().forEach(job -> add.accept(job.file()));
-        archive.files().forEach(file -> files.add(file.id().toString()));
         for (LedgerJob job : jobs.values()) {
             add.accept(job.source().record().file());
             job.steps.forEach(step -> add.accept(step.value().file()));
             job.flow.records().forEach(record -> add.accept(record.file()));
         }
-        return List.copyOf(files);
+        return files;
     }
 
     /** Returns the earliest end of a job, a service or a file of the archive that a sweep can drop. */

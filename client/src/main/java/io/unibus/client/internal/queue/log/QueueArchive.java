@@ -143,17 +143,25 @@ public final class QueueArchive {
             }
             long lacking = FileReservation.lackingBytesIn(refusal.detail()).orElse(0);
             LedgerArchive archive = live.state().archive();
-            long counted = archive.segments()
-                    .filter(segment -> !refusal.hasCode("user-limit")
-                            || segment.author().equals(writer.id().sender()))
-                    .mapToLong(segment -> segment.file().charge())
-                    .sum();
-            if (lacking <= 0 || lacking > counted || live.isClosed()) {
+            if (lacking <= 0 || live.isClosed()) {
                 return false;
             }
-            shrunkAt = live.clock().now();
-            writer.write(new QueueRecord.ShrinkArchive(archive.charge() - lacking));
-            return true;
+            Set<String> held = live.state().filesOutsideArchive();
+            long kept = archive.charge();
+            for (LedgerArchive.Segment segment : archive.segments().toList()) {
+                boolean counts = !refusal.hasCode("user-limit")
+                        || segment.author().equals(writer.id().sender());
+                kept -= segment.file().charge();
+                if (counts && !held.contains(segment.file().id().toString())) {
+                    lacking -= segment.file().charge();
+                }
+                if (lacking <= 0) {
+                    shrunkAt = live.clock().now();
+                    writer.write(new QueueRecord.ShrinkArchive(kept));
+                    return true;
+                }
+            }
+            return false;
         }
     }
 }

@@ -149,17 +149,19 @@ final class ArchiveRulesTest {
 
     @Test
     void resultsOfChildrenStayWithinTheBudgetAndGiveWay() {
+        log.write(CAROL, segment(MIB, MIB));
         BinaryId parent = log.run(job(1));
         List<Integer> mebibytes = List.of(12, 12, 12, 40);
         for (int i = 0; i < mebibytes.size(); i++) {
             log.write(CAROL, new QueueRecord.Spawn(parent, 1, "child " + i, job(1)));
             log.write(CAROL, new QueueRecord.Done(log.take(1).get(0), 1, fileOf(i, (long) mebibytes.get(i) * MIB)));
         }
-        assertThat(log.state().files()).hasSize(4);
+        assertThat(log.state().files()).hasSize(6);
         log.finish(parent);
         log.restart();
 
-        assertThat(log.state().files()).containsExactly(new BinaryId(1, 1).toString(), new BinaryId(2, 1).toString());
+        assertThat(archive().files().map(ArchiveFile::id))
+                .containsExactly(new BinaryId(1, 1), new BinaryId(2, 1), new BinaryId(2, 0), new BinaryId(1, 0));
         assertThat(archive().valuesLostUntil()).isEqualTo(log.now);
         log.write(CAROL, new QueueRecord.ShrinkArchive(0));
         assertThat(log.state().files()).isEmpty();

@@ -248,6 +248,6 @@ final class UndoRulesTest {
                         .map(job -> job.undo().stage()))
                 .containsOnly(JobUndo.Stage.NONE, JobUndo.Stage.SKIPPED, JobUndo.Stage.FINISHED);
         log.sweep();
-        assertThat(log.state().lastCut().id().toString()).isEqualTo("e4826134c47a22eb79cc66bd125116f9");
+        assertThat(log.state().lastCut().id().toString()).isEqualTo("bcef7d31e71305883b67fa28848f549c");
     }
 }
