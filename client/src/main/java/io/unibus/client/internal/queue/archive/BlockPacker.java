@@ -19,12 +19,18 @@ final class BlockPacker {
     /** The size after which a block takes no further entry. A lookup inflates a whole one. */
     private static final int BLOCK_BYTES = 128 << 10;
 
+    /** The share of its size that a block of random bytes keeps at least, also in base 64. */
+    private static final double NOISE_SHARE = 0.7;
+
     private final List<JobBlock> blocks = new ArrayList<>();
     private final ByteArrayOutputStream raw = new ByteArrayOutputStream();
     private IntStream.Builder clues = IntStream.builder();
     private LongSummaryStatistics ends = new LongSummaryStatistics();
     private LongSummaryStatistics positions = new LongSummaryStatistics();
     private long packedBytes;
+
+    /** Whether the last block was noise. The search for repetitions takes longest there, and finds none. */
+    private boolean followsNoise;
 
     /** @param traits passes on the clues of the entry, apart from that of its id */
     void add(BlockEntry entry, LedgerJob job, Consumer<IntConsumer> traits) {
@@ -50,6 +56,7 @@ final class BlockPacker {
                 clues.build().sorted().distinct().toArray());
         blocks.add(new JobBlock(head, () -> packed));
         packedBytes += packed.length;
+        followsNoise = packed.length > NOISE_SHARE * raw.size();
         raw.reset();
         clues = IntStream.builder();
         ends = new LongSummaryStatistics();
@@ -58,6 +65,7 @@ final class BlockPacker {
 
     private byte[] deflated() {
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+        deflater.setStrategy(followsNoise ? Deflater.HUFFMAN_ONLY : Deflater.DEFAULT_STRATEGY);
         ByteArrayOutputStream packed = new ByteArrayOutputStream();
         try (OutputStream out = new DeflaterOutputStream(packed, deflater, 16 << 10)) {
             raw.writeTo(out);
