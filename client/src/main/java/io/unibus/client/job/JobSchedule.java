@@ -3,6 +3,7 @@ package io.unibus.client.job;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** A schedule of a queue at one moment. Immutable. Only the library implements this interface. */
@@ -18,6 +19,9 @@ public interface JobSchedule {
 
     /** Returns the next tick. It lies in the past while no worker of the service runs. */
     Instant next();
+
+    /** Returns the tags of its jobs. */
+    Map<String, String> tags();
 
     Endpoint submitter();
 

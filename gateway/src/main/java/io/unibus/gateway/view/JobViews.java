@@ -135,6 +135,7 @@ public final class JobViews {
                 .with("zone", schedule.zone())
                 .with("service", schedule.service())
                 .with("next_at", schedule.next().toString())
+                .withAll(labels(Optional.empty(), schedule.tags(), Optional.empty()))
                 .with("submitter", schedule.submitter().nkey())
                 .withOptional("submitter_name", schedule.submitterName().map(MemberName::value));
     }

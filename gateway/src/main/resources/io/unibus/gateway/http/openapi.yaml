@@ -4251,6 +4251,10 @@ components:
         next_at:
           type: string
           format: date-time
+        tags:
+          type: object
+          additionalProperties:
+            type: string
         submitter:
           type: string
         submitter_name:

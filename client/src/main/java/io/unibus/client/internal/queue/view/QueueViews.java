@@ -74,6 +74,7 @@ public final class QueueViews {
             String zone,
             String service,
             Instant next,
+            Map<String, String> tags,
             Endpoint submitter,
             Optional<MemberName> submitterName)
             implements JobSchedule {}
@@ -267,6 +268,7 @@ public final class QueueViews {
                 schedule.zone(),
                 source.terms().service(),
                 Instant.ofEpochMilli(schedule.next()),
+                source.terms().team().tags(),
                 source.submitter(),
                 members.nameOf(source.submitter()));
     }
