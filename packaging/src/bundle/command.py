@@ -1,5 +1,6 @@
 """The command ``unibus`` of the bundled wheel. It lies outside the package ``unibus``, whose import would delay each start."""
 
+import importlib
 import os
 import signal
 import sys
@@ -19,7 +20,11 @@ def _restore_locale() -> None:
 
 
 def main() -> None:
-    """Replaces this process with the launcher."""
+    """Replaces this process with the launcher. Python's tasks run in this interpreter, which has their packages."""
+    if sys.argv[1:2] == ["work"]:
+        work = importlib.import_module("unibus.tasks._command")
+        if work.runs_here(sys.argv[1:]):
+            sys.exit(work.main(sys.argv[1:]))
     for ignored_by_python in (signal.SIGPIPE, signal.SIGXFSZ):
         signal.signal(ignored_by_python, signal.SIG_DFL)
     _restore_locale()

@@ -8,6 +8,7 @@ import sys
 from ctypes.wintypes import HANDLE
 
 from unibus._platform import command_line
+from unibus.tasks import _command
 
 _EXTENDED_LIMIT_INFORMATION = 9
 _LIMITS_LAYOUT = "16xI124x"  # JOBOBJECT_EXTENDED_LIMIT_INFORMATION on 64 bits, with only its LimitFlags
@@ -16,7 +17,9 @@ _PROCESS_TERMINATE, _PROCESS_SET_QUOTA = 0x1, 0x100
 
 
 def main() -> int:
-    """Runs Java, and returns its exit code."""
+    """Runs Java, and returns its exit code. Python's tasks run in this interpreter, which has their packages."""
+    if _command.runs_here(sys.argv[1:]):
+        return _command.main(sys.argv[1:])
     signal.signal(signal.SIGINT, lambda *_: None)  # Java gets Ctrl-C too, and decides when to end
     command = command_line("unibus", *sys.argv[1:])
     if command[0] == "unibus":  # which would be this program again

@@ -5,6 +5,7 @@ import dataclasses
 import importlib
 import inspect
 import pkgutil
+import typing
 from collections.abc import Callable, Iterator
 
 import unibus
@@ -49,6 +50,8 @@ def class_facts(name: str, owner: type) -> Facts:
             yield from ((name, f"has {attribute}") for attribute in attributes(parent))
     if dataclasses.is_dataclass(owner):
         yield from ((name, f"has {field.name}: {field.type}") for field in dataclasses.fields(owner))
+    if typing.is_typeddict(owner):
+        yield from ((name, f"has {key}: {kind.__forward_arg__}") for key, kind in owner.__annotations__.items())
     for key, member in inspect.getmembers(owner):
         if key.startswith("_") and key not in PROTOCOLS and key != "__init__":
             continue

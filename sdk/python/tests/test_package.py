@@ -38,7 +38,7 @@ class PackageTest(Test):
     def test_readme_shows_only_code_of_the_examples(self) -> None:
         examples = "".join(path.read_text() for path in ROOT.glob("examples/*.py"))
         blocks = re.findall(r"```python\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)
-        self.assertEqual(blocks[0], (ROOT / "examples/ask.py").read_text())
+        self.assertEqual(blocks[:2], [(ROOT / "examples" / name).read_text() for name in ("tasks.py", "ask.py")])
         for block in blocks:
             self.assertTrue(block in examples or textwrap.indent(block, " " * 8) in examples, block)
 

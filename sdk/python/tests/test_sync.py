@@ -30,7 +30,7 @@ def attribute_names(owner: type) -> set[str]:
 class TwinsTest(Test):
     def test_each_asynchronous_class_has_a_blocking_twin_with_the_same_members(self) -> None:
         for name, original in inspect.getmembers(unibus, inspect.isclass):
-            if name == "Connecting" or not inspect.getmembers(original, inspect.iscoroutinefunction):
+            if name in ("Connecting", "App", "Task") or not inspect.getmembers(original, inspect.iscoroutinefunction):
                 continue
             twin = getattr(sync, name)
             self.assertLessEqual(attribute_names(original), attribute_names(twin), name)

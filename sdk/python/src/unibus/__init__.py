@@ -1,4 +1,4 @@
-"""Encrypted rooms, calls and jobs of unibus for asyncio. Begin with `connect`, or with `unibus.sync` for blocking code."""
+"""Encrypted rooms, calls and jobs of unibus for asyncio. Begin with `App` for tasks, with `connect`, or with `unibus.sync`."""
 
 from . import sync
 from ._attempts import IncomingJob, JobHandler
@@ -56,13 +56,16 @@ from ._files import Files
 from ._hooks import Hook, Operation
 from ._job_search import JobSearch
 from ._jobs import BulkSubmitError, Job
+from ._metrics import MetricsServer
 from ._room import Room
 from ._room_values import RoomValues
 from ._services import CallHandler, IncomingCall, Service
 from ._streams import Call, ReplyStream, Stream
 from .sync._handlers import in_thread
+from .tasks import App, Task
 
 __all__ = [
+    "App",
     "BulkSubmitError",
     "Bus",
     "Call",
@@ -106,6 +109,7 @@ __all__ = [
     "JobSleep",
     "Member",
     "Message",
+    "MetricsServer",
     "Operation",
     "OutputPart",
     "Page",
@@ -130,6 +134,7 @@ __all__ = [
     "SignalInfo",
     "StoredFile",
     "Stream",
+    "Task",
     "ToolCallInfo",
     "TurnInfo",
     "UnibusError",

@@ -488,6 +488,8 @@ class JobInfo:
     undo: Literal["undoing", "undone", "failed", "skipped"] | None = None
     """How far the undos of its steps are, once they have begun or a forced cancel has skipped them."""
     child_counts: ChildCounts = ChildCounts()
+    retry_until: datetime | None = None
+    """The time of the last attempt at a failing job, if only its worker's ``retry_for`` bounds its attempts."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True, eq=False, repr=False)
@@ -519,6 +521,7 @@ class JobSchedule:
     next_at: datetime
     submitter: str
     submitter_name: str | None
+    tags: Mapping[str, str] = field(default_factory=dict, hash=False)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -21,6 +21,8 @@ class UnibusError(Exception):
         self.message = message
         self.status: int | None = None
         """The HTTP status, if a node has refused."""
+        self.may_be_stored: bool = False
+        """After a failed submission: true if the job may be stored all the same. If it is false, the job is not, and never will be."""
         self._accepted: list[dict[str, Any]] = []
 
     def __str__(self) -> str:

@@ -50,7 +50,7 @@ class Exchange:
         self.size = len(line)
         self.waits_for: tuple[str, str] | None = None
         """The room and the service, if this is a call with `wait`."""
-        self.offer = line if method in ("serve", "work") else b""
+        self.offer = line if method in ("serve", "work", "jobs.metrics") else b""
         """The line that a gateway gets again when it follows a lost one."""
         self.is_held = False
         """The offer is not made again yet, since handlers of a lost gateway take all its slots."""

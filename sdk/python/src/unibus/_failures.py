@@ -72,7 +72,15 @@ def result_of(future: concurrent.futures.Future[_T]) -> _T:
 
 def exc_info_of(error: BaseException) -> tuple[type[BaseException], BaseException, TracebackType | None]:
     """Returns an error as a log takes it, which would leave out one that is false."""
-    return type(error), error, error.__traceback__
+    return type(error), error, _from_handler_on(error.__traceback__)
+
+
+def _from_handler_on(stack: TracebackType | None) -> TracebackType | None:
+    """Leaves out the frames through which this package has called the program."""
+    entry = stack
+    while entry and str(entry.tb_frame.f_globals.get("__name__")).startswith("unibus."):
+        entry = entry.tb_next
+    return entry or stack
 
 
 def chosen_error(error: BaseException) -> CallError | None:
@@ -164,7 +172,7 @@ def describe(error: BaseException, *, details: bool, places: bool) -> str:
 
 def _details_of(error: BaseException) -> str:
     message = "".join(traceback.format_exception_only(error)).strip()[:_PART_LENGTH]
-    stack = "".join(traceback.format_tb(error.__traceback__, -5)).rstrip()
+    stack = "".join(traceback.format_tb(_from_handler_on(error.__traceback__), -5)).rstrip()
     end = stack if len(stack) <= _PART_LENGTH else stack[-_PART_LENGTH:].partition("\n")[2]
     return f"{message}\n{end}"
 

@@ -31,6 +31,7 @@ def incoming_job(gateway: Gateway, exchange: Exchange, host: RunHost, flows: Gat
         tenant=wire.get("tenant"),
         tags=wire.get("tags", {}),
         tick=_wire.optional_time(wire.get("tick")),
+        is_last_attempt=wire.get("last_attempt", False),
     )
     run = StepRun(job.service, label_of(job), host, owner=current_slot.get())
     attach(job, _GatewayAttempt(gateway, exchange, flows, run))

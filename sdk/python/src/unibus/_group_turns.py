@@ -6,6 +6,7 @@ import asyncio
 from collections import OrderedDict
 from collections.abc import Iterable
 
+from ._submissions import Submission
 from ._wire import Json
 
 Group = tuple[str, str, str]
@@ -36,10 +37,10 @@ class GroupTurn:
     def __exit__(self, *error: object) -> None:
         self.end()
 
-    async def wait(self) -> None:
+    async def wait(self, submission: Submission | None = None) -> None:
         if self._blocked:
             self._ready = asyncio.Future()
-            await self._ready
+            await (submission.within(self._ready, "behind an earlier one of its group") if submission else self._ready)
 
     def end(self) -> None:
         while self._groups:

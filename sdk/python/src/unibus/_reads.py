@@ -33,6 +33,14 @@ class Reads:
     def pause(self) -> None:
         self._may_ask.clear()
 
+    @property
+    def is_paused(self) -> bool:
+        return not self._may_ask.is_set()
+
+    async def until_resumed(self) -> None:
+        while self.is_paused:
+            await self._may_ask.wait()
+
     def end(self) -> None:
         """Lets each read fail with the reason for which the bus has ended."""
         self._ended = True
@@ -42,9 +50,9 @@ class Reads:
         deadline = time.monotonic() + params["timeout_ms"] / 1000 if params.get("timeout_ms") else None
         while True:
             if deadline or method == "jobs.wait":
-                await self._until_resumed(deadline)
+                await self._resume_by(deadline)
                 params = params | {"timeout_ms": _wire.timeout(_left(deadline))}
-            was_paused, resumptions = not self._may_ask.is_set(), self._resumptions
+            was_paused, resumptions = self.is_paused, self._resumptions
             try:
                 return await self._request(method, params)
             except GatewayError:
@@ -52,10 +60,10 @@ class Reads:
                 if self._ended or not had_gateway:
                     raise
 
-    async def _until_resumed(self, deadline: float | None) -> None:
+    async def _resume_by(self, deadline: float | None) -> None:
         try:
-            while not self._may_ask.is_set():
-                await asyncio.wait_for(self._may_ask.wait(), _left(deadline))
+            if self.is_paused:
+                await asyncio.wait_for(self.until_resumed(), _left(deadline))
         except asyncio.TimeoutError:
             message = "the gateway was lost, and no other has connected within the time-out: try again"
             raise error_of({"message": message, "data": {"code": "deadline", "ran": "unknown"}}) from None

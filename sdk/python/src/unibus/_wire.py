@@ -126,7 +126,7 @@ def instant(name: str, moment: datetime | None) -> str | None:
     return moment.astimezone(timezone.utc).isoformat()
 
 
-def _label(what: str, value: object) -> str:
+def label(what: str, value: object) -> str:
     if isinstance(value, str):
         return str.__str__(value)  # the value of an enum, not its name
     if isinstance(value, numbers.Integral) and not isinstance(value, bool):
@@ -138,10 +138,10 @@ def _label(what: str, value: object) -> str:
 
 def labels(tenant: data.JobLabel | None, tags: Mapping[str, data.JobLabel] | None) -> Json:
     """Returns the tenant and the tags that are given, as texts."""
-    given: Json = {} if tenant is None else {"tenant": _label("a tenant", tenant)}
+    given: Json = {} if tenant is None else {"tenant": label("a tenant", tenant)}
     if tags is not None and not (isinstance(tags, Mapping) and all(isinstance(name, str) for name in tags)):
         raise TypeError('tags are a mapping from names to values, such as {"order": 4711}')
-    return given | {"tags": {name: _label(f"the tag {name!r}", value) for name, value in tags.items()}} if tags else given
+    return given | {"tags": {name: label(f"the tag {name!r}", value) for name, value in tags.items()}} if tags else given
 
 
 def rate(name: str, limit: tuple[int, float] | None) -> tuple[int | None, int | None]:
@@ -315,6 +315,7 @@ def job(wire: Json) -> data.JobInfo:
         replaced_by=wire.get("replaced_by"),
         undo=wire.get("undo"),
         child_counts=_child_counts(wire["child_counts"]) if "child_counts" in wire else data.ChildCounts(),
+        retry_until=optional_time(wire.get("retry_until")),
     )
 
 
@@ -414,6 +415,7 @@ def schedule(wire: Json) -> data.JobSchedule:
         next_at=time(wire["next_at"]),
         submitter=wire["submitter"],
         submitter_name=wire.get("submitter_name"),
+        tags=wire.get("tags", {}),
     )
 
 

@@ -1,6 +1,6 @@
 """The API of `unibus` for code without asyncio. Begin with `connect`. Values and errors are those of `unibus`."""
 
-from ._bus import BulkSubmitError, Bus, Conversation, Files, Job, JobSearch, Room, RoomValues, Service, connect
+from ._bus import BulkSubmitError, Bus, Conversation, Files, Job, JobSearch, MetricsServer, Room, RoomValues, Service, connect
 from ._handlers import CallHandler, IncomingCall, IncomingJob, JobHandler
 from ._streams import Call, ReplyStream, Stream
 from ._waits import CancelledError
@@ -18,6 +18,7 @@ __all__ = [
     "Job",
     "JobHandler",
     "JobSearch",
+    "MetricsServer",
     "ReplyStream",
     "Room",
     "RoomValues",

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from types import TracebackType
 from typing import TypeVar, cast
 
-from .. import _bus, _conversations, _files, _job_search, _jobs, _room, _room_values, _services, _streams
+from .. import _bus, _conversations, _files, _job_search, _jobs, _metrics, _room, _room_values, _services, _streams
 from .._data import Event, JobInfo, JobRequest, Message, OutputPart, PresenceEvent, RoomInfo, ValueChange, _JobData
 from .._services import GRACE_SECONDS
 from ._handlers import ValueCallHandler, ValueJobHandler, in_thread
@@ -89,6 +89,12 @@ class BulkSubmitError(_jobs.BulkSubmitError):
 
     accepted: list[Job]  # type: ignore[assignment]  # a subclass, so that either name catches it
 
+    @staticmethod
+    def _of(error: _jobs.BulkSubmitError, accepted: list[Job]) -> BulkSubmitError:
+        failure = BulkSubmitError(error.code, error.message)
+        failure.accepted, failure.status, failure.may_be_stored = accepted, error.status, error.may_be_stored
+        return failure
+
 
 class Service(_LoopBound[_services.Service]):
     """An offer that is in effect until it or its bus is closed. Each call or job has a thread, and keeps its slot until that ends."""
@@ -110,6 +116,29 @@ class Service(_LoopBound[_services.Service]):
         """Withdraws the offer, gives running handlers `grace` seconds, and then cancels them. A queue gets their jobs back."""
         closer = this_thread.handler_task()
         self._end(lambda: self._twin._close(grace, closer))
+
+
+class MetricsServer(_LoopBound[_metrics.MetricsServer]):
+    """Serves ``/metrics`` until it or its bus is closed."""
+
+    def __init__(self, twin: _metrics.MetricsServer) -> None:
+        super().__init__(twin, twin._gateway.home)
+        self._run(lambda: twin)
+
+    @property
+    def address(self) -> str:
+        """The host and the port. A port 0 is replaced by the one that it has got."""
+        return self._twin.address
+
+    def __enter__(self) -> MetricsServer:
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Frees the port."""
+        self._end(self._twin.aclose)
 
 
 class Files(_Twinned[_files.Files]):
@@ -191,6 +220,7 @@ class Room(_Twinned[_room.Room]):
     submit = converted(blocking(_room.Room.submit), Job)
     job = converted(blocking(_room.Room.job), Job)
     search_jobs = converted(forwarded(_room.Room.search_jobs), JobSearch)
+    serve_metrics = converted(forwarded(_room.Room.serve_metrics), MetricsServer)
     conversation = converted(forwarded(_room.Room.conversation), Conversation)
     subscribe = converted(forwarded(_room.Room.subscribe), Stream[Message])
     history = converted(forwarded(_room.Room.history), Stream[Message])
@@ -203,14 +233,12 @@ class Room(_Twinned[_room.Room]):
         run_here(self._twin.upgrade())
         self.info = self._twin.info
 
-    def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
-        """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""
+    def submit_all(self, requests: Iterable[JobRequest], *, timeout: float | None = None) -> list[Job]:
+        """Stores any number of jobs in their order, like `unibus.Room.submit_all`."""
         try:
-            return [Job(each) for each in run_here(self._twin.submit_all(requests))]
+            return [Job(each) for each in run_here(self._twin.submit_all(requests, timeout=timeout))]
         except _jobs.BulkSubmitError as error:
-            failure = BulkSubmitError(error.code, error.message)
-            failure.accepted, failure.status = [Job(each) for each in error.accepted], error.status
-            raise failure from error.__cause__
+            raise BulkSubmitError._of(error, [Job(each) for each in error.accepted]) from error.__cause__
 
     def serve(
         self,
@@ -235,7 +263,12 @@ class Room(_Twinned[_room.Room]):
         input: object = None,
         description: str | None = None,
         concurrency: int = 16,
+        total_concurrency: int | None = None,
         allow: Iterable[str] | None = None,
+        attempts: int | None = None,
+        retry_for: float | None = None,
+        backoff: float | None = None,
+        time_limit: float | None = None,
         rate_limit: tuple[int, float] | None = None,
         tenant_concurrency: int | None = None,
         tenant_rate: tuple[int, float] | None = None,
@@ -251,7 +284,12 @@ class Room(_Twinned[_room.Room]):
                 in_thread(handler),
                 description=description,
                 concurrency=concurrency,
+                total_concurrency=total_concurrency,
                 allow=allow,
+                attempts=attempts,
+                retry_for=retry_for,
+                backoff=backoff,
+                time_limit=time_limit,
                 rate_limit=rate_limit,
                 tenant_concurrency=tenant_concurrency,
                 tenant_rate=tenant_rate,
@@ -268,7 +306,7 @@ class Bus(_Twinned[_bus.Bus]):
     """One identity on the bus, for all threads. A forked process connects anew when it first uses the bus."""
 
     def __init__(self, connecting: _bus.Connecting) -> None:
-        self._twin = _bus.Bus(BlockingLink(connecting._settings))
+        self._twin = _bus.Bus(BlockingLink(connecting._settings).connect())
         self.endpoint: str = self._twin.endpoint
         """The public name of this identity, by which others invite it."""
         self.version: str = self._twin.version

@@ -284,8 +284,9 @@ def in_thread(handler: Callable[..., object]) -> Callable[[Any], Awaitable[JobPa
 
 
 class _ThreadHandler(ScopedHandler):
-    def __init__(self, handler: Callable[..., object]) -> None:
+    def __init__(self, handler: Callable[..., object], start: Callable[..., bool] = start_thread) -> None:
         self._handler = handler
+        self._start = start
 
     async def __call__(
         self, incoming: _services.IncomingCall | _attempts.IncomingJob, scope: Scope = NO_SCOPE, input: object = None
@@ -298,7 +299,7 @@ class _ThreadHandler(ScopedHandler):
         outcome.set_running_or_notify_cancel()
         ended = asyncio.wrap_future(outcome)
         # A pool would keep the program from ending while a handler ignores its cancellation.
-        if not start_thread(f"unibus {given.service}", self._run_thread, given, scope, input, outcome):
+        if not self._start(f"unibus {given.service}", self._run_thread, given, scope, input, outcome):
             if slot := current_slot.get():
                 slot.withdraw_service()
                 slot.stop()

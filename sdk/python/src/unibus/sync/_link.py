@@ -14,6 +14,7 @@ from .._errors import GatewayError
 from .._forks import notice_fork, reset_after_fork
 from .._group_turns import NO_TURN, GroupTurn
 from .._services import GRACE_SECONDS
+from .._submissions import Submission
 from .._wire import Json
 from ._green import new_loop
 from ._waits import this_thread, wait_on
@@ -59,19 +60,25 @@ _thread = _LoopThread()
 class BlockingLink:
     """A `Link` whose coroutines block. Only the loop's thread starts gateways, so a fork finds no lock taken."""
 
+    hello: Json
+
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self._starts: dict[asyncio.AbstractEventLoop, asyncio.Task[Connection]] = {}
         self._closed = False
+        atexit.register(self._close)
+
+    def connect(self) -> BlockingLink:
+        """Connects now, and not at the first use."""
         try:
             self.hello = self.on_loop(lambda connection: connection.hello)
         except BaseException:
             self._close()
             raise
-        atexit.register(self._close)
+        return self
 
     async def request(self, method: str, params: Json) -> Json:
-        return self._wait(lambda connection: connection.request(method, params))
+        return self._wait(lambda connection: connection.request(method, params), params.get("submission"))
 
     def take_turn(self, room: str, jobs: list[Json]) -> GroupTurn:
         return NO_TURN  # a thread makes its next call only after the answer
@@ -91,19 +98,23 @@ class BlockingLink:
     async def close(self, grace: float) -> None:
         self._close(grace)
 
-    def _wait(self, work: Callable[[Connection], Awaitable[_T]]) -> _T:
-        async def connected() -> _T:
-            return await work(await self._connection())
+    def _wait(self, work: Callable[[Connection], Awaitable[_T]], submission: Submission | None = None) -> _T:
+        return wait_on(self._loop(), lambda: self._connected(work, submission), this_thread.pending_cancellation())
 
-        return wait_on(_thread.loop(), connected, this_thread.pending_cancellation())
+    def _loop(self) -> asyncio.AbstractEventLoop:
+        return _thread.loop()
 
-    async def _connection(self) -> Connection:
+    async def _connected(self, work: Callable[[Connection], Awaitable[_T]], submission: Submission | None) -> _T:
+        return await work(await self._connection(submission))
+
+    async def _connection(self, submission: Submission | None) -> Connection:
         loop = asyncio.get_running_loop()
         start = self._starts.get(loop)
         if not self._closed and (start is None or _has_failed(start)):
             start = self._starts[loop] = contextvars.Context().run(loop.create_task, Connection.start(self.settings))
+            start.add_done_callback(_has_failed)  # all who have waited may have timed out
         if start and not start.done():
-            await asyncio.wait([start])
+            await (submission.within(asyncio.wait([start]), "while it connected") if submission else asyncio.wait([start]))
         if start is None or start.cancelled():
             raise GatewayError("closed", "the bus is closed")
         return start.result()

@@ -4,6 +4,8 @@ from .._flows import AskedQuestion
 from ._bus import TestBus
 from ._conversation import FakeConversation
 from ._fakes import FakeCall, FakeJob
+from ._queue import FakeQueue
+from ._queued_job import QueuedJob
 from ._values import FakeValues
 
-__all__ = ["AskedQuestion", "FakeCall", "FakeConversation", "FakeJob", "FakeValues", "TestBus"]
+__all__ = ["AskedQuestion", "FakeCall", "FakeConversation", "FakeJob", "FakeQueue", "FakeValues", "QueuedJob", "TestBus"]

@@ -28,6 +28,8 @@ class FakeClock:
     def __init__(self) -> None:
         self.now = 0.0
         self.waits: dict[str, FakeWait] = {}
+        self.is_patient = False
+        """A wait for what the test has not given stays open, also if it has a time-out."""
         self._places = itertools.count(1)
         self._given: dict[int, int] = {}
 
@@ -56,8 +58,18 @@ class FakeClock:
     def first(self, names: list[str]) -> str | None:
         """Returns the wait that would end first."""
         given = {name: self._given.get(id(thing), math.inf) for name in names if (thing := self.waits[name].provided()) is not None}
-        times = given or {name: due for name in names if (due := self.waits[name].due) is not None}
+        times = given or {name: due for name in names if (due := self.waits[name].due) is not None and self._passes(name)}
         return min(times, key=times.__getitem__, default=None)
+
+    def _passes(self, name: str) -> bool:
+        return not (self.is_patient and self.waits[name].advice)  # only a sleep or a pause has no advice
+
+    def pass_timeout(self) -> bool:
+        """Ends the pending wait with the earliest time-out, and returns false if none has one."""
+        pending = [wait for wait in self.waits.values() if wait.due is not None and not wait.ended]
+        if pending:
+            self.end(min(pending, key=lambda wait: wait.due or 0))
+        return bool(pending)
 
     def end(self, wait: FakeWait) -> None:
         if wait.due is not None and wait.provided() is None:

@@ -14,7 +14,7 @@ from typing import Any
 from .. import _wire, in_thread
 from .._attempts import IncomingJob, ValueJobHandler, attach
 from .._data import ABSENT, Content, Instance, JobAnswer, JobLabel, JobPayload, JobRequest, JobSignal, Payload
-from .._errors import CallError, PermanentError, UnibusError
+from .._errors import CallError, JobSleep, PermanentError, UnibusError
 from .._exchange import running_loop
 from .._failures import chosen_error, handler_task
 from .._flows import AskedQuestion
@@ -161,8 +161,9 @@ class FakeJob(IncomingJob):
 
     def __init__(
         self,
-        content: JobPayload,
+        content: JobPayload | None = None,
         *,
+        json: object = ABSENT,
         id: str | None = None,
         attempt: int = 1,
         name: str = "alice",
@@ -174,8 +175,9 @@ class FakeJob(IncomingJob):
         tenant: JobLabel | None = None,
         tags: Mapping[str, JobLabel] | None = None,
         tick: datetime | None = None,
+        is_last_attempt: bool = False,
     ) -> None:
-        body = content_of(content)
+        body = content_of(_wire.either(content, json))
         super().__init__(
             body.data,
             body.type,
@@ -186,6 +188,7 @@ class FakeJob(IncomingJob):
             submitter_name=name,
             headers={key.lower(): value for key, value in (headers or {}).items()},
             tick=tick,
+            is_last_attempt=is_last_attempt,
             **_wire.labels(tenant, tags),
         )
         attach(
@@ -315,6 +318,8 @@ class FakeJob(IncomingJob):
                 if not (attempt.run.asleep or attempt.code):
                     attempt.flows.check_unjoined()
                     return content_of(attempt.reply if result is None else result)
+                if attempt.host.is_idle and not attempt.code:
+                    raise JobSleep  # for the fake queue, which runs the job again when something has happened
             except asyncio.CancelledError:
                 if not attempt.code:
                     raise

@@ -38,7 +38,7 @@ class FakeFlows:
         self.questions = FakeQuestions(self.clock, steps.count, lambda: len(steps.values) + len(self.spawned))
         self._submitter = submitter
         self._answers = answers
-        self._ids: dict[str, str] = {}
+        self.ids: dict[str, str] = {}
         self._ended: dict[str, Content | CallError] = {}
         self._joins: set[str] = set()
         self._joined: set[str] = set()
@@ -73,8 +73,8 @@ class FakeFlows:
             if child not in self.spawned:
                 content_of(_wire.either(request.content, request.json))  # refuses what cannot be sent
                 await self._run_child(child, request)
-                self.spawned[child], self._ids[child] = request, uuid.uuid4().hex
-        return Ended([ChildJob(name=child, id=self._ids[child]) for child in children])
+                self.spawned[child], self.ids[child] = request, uuid.uuid4().hex
+        return Ended([ChildJob(name=child, id=self.ids[child]) for child in children])
 
     async def join(self, name: str, children: list[str], timeout_ms: int | None) -> Ended[list[JobResult | CallError]] | None:
         for child in children:
@@ -117,12 +117,20 @@ class FakeFlows:
         """Leaves the signal that a cancelled wait has found to the next one."""
         self._heard.pop(name, None)
 
+    def end_child(self, name: str, outcome: Content | CallError) -> None:
+        self._ended[name] = outcome
+
     def check_unjoined(self) -> None:
         """Raises the first failure among the children for which a job waits after its handler has succeeded."""
         for name, request in self.spawned.items():
-            is_delayed = request.delay or (request.at and request.at.timestamp() > time.time())
-            if isinstance(end := self._ended.get(name), CallError) and not (is_delayed or name in self._joined or end.code == "cancelled"):
+            if isinstance(end := self._ended.get(name), CallError) and self._is_awaited(name, request) and end.code != "cancelled":
                 raise PermanentError(end.code, f"the handler has returned, but the child {name!r} has failed: {end.message}")
+
+    def awaits_unjoined(self) -> bool:
+        return any(name not in self._ended and self._is_awaited(name, request) for name, request in self.spawned.items())
+
+    def _is_awaited(self, name: str, request: JobRequest) -> bool:
+        return not (name in self._joined or request.delay or (request.at and request.at.timestamp() > time.time()))
 
     def keep_only_done(self) -> None:
         """Forgets the children that are not done, as the retry of their parent does."""

@@ -51,12 +51,16 @@ class FakeQuestions:
             given = self._take(question.name)
             if given is None and question.timeout is None:
                 return None
-            self._outcomes[use], wait.ended = given and _heard(given, question), ended
+            self._outcomes[use], wait.ended = given and heard(given, question), ended
             del self._changes[use]
             self._actions_at_outcome[use] = self._count_actions()
         answer = self._outcomes[use]
         self._require_no_reversal(use, question, [answer.text] if answer else [])
         return Ended(answer, ended)
+
+    def open(self) -> list[AskedQuestion]:
+        """Returns the questions for which the test has no answer yet."""
+        return [each for use, each in self._current.items() if use not in self._outcomes and not self._answers_to(each.name)]
 
     def find(self, use: str) -> AskedQuestion | None:
         return self._current.get(use)
@@ -121,7 +125,7 @@ def _check(question: AskedQuestion) -> None:
             raise PermanentError("invalid-question", f"the question {question.name!r} cannot be asked: give it {rule}")
 
 
-def _heard(given: JobAnswer, question: AskedQuestion) -> JobAnswer:
+def heard(given: JobAnswer, question: AskedQuestion) -> JobAnswer:
     """Returns an answer as the first member whom the question allows would give it."""
     text = _match(given.text, question)
     if not text or (given.comment and not question.choices):

@@ -21,6 +21,7 @@ final class PythonSdkIT {
             "test_agents",
             "test_branches",
             "test_calls",
+            "test_fake_queue",
             "test_files",
             "test_flows",
             "test_gateway",
@@ -41,6 +42,8 @@ final class PythonSdkIT {
             "test_stops",
             "test_stored_errors",
             "test_sync",
+            "test_task_definitions",
+            "test_tasks",
             "test_teams",
             "test_testing",
             "test_undos");
@@ -112,6 +115,17 @@ final class PythonSdkIT {
     @Test
     void modelsOfPydanticAreValues() {
         requirePassing(SdkTools.pinned("python3").toString(), List.of("pydantic_values"));
+    }
+
+    /** Needs no node. The pinned Python has the frameworks and mypy. */
+    @Test
+    void tasksFitDjangoSqlAlchemyAndTheTypeChecker() {
+        requirePassing(SdkTools.pinned("python3").toString(), List.of("tasks_in_frameworks"));
+    }
+
+    @Test
+    void aWorkerSetsUpDjangoAndClosesItsConnections() {
+        requirePassing(SdkTools.pinned("python3").toString(), List.of("django_worker"));
     }
 
     private void requirePassing(String python, List<String> modules) {

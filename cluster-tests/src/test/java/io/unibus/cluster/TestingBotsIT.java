@@ -32,7 +32,7 @@ final class TestingBotsIT {
         writeExamples("python", project.resolve("bot.py"), project.resolve("test_bot.py"));
 
         assertThat(tools.run(project, "env", "PYTHONPATH=" + build.resolve("site"), pytest.toString()))
-                .contains(" 6 passed in ");
+                .contains(" 8 passed in ");
     }
 
     @Test
