@@ -170,7 +170,7 @@ tests:
           - exp_labels: { severity: warning, room: q, service: mail }
             exp_annotations:
               summary: "A schedule of mail in q makes no jobs"
-              description: "It needs a worker that allows its submitter, and space in the queue. See `unibus job stats`."
+              description: "It needs a worker that allows its submitter, and space in the queue. `unibus job stats q` names it, with the command that removes it."
   - name: a forgotten question is told
     interval: 1m
     input_series:
@@ -323,5 +323,97 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, room: q }
             exp_annotations:
-              summary: "The metrics of q are outdated"
-              description: "The timer that runs `unibus job stats --prometheus` has stopped, or that command fails."
+              summary: "Nothing reports the state of q"
+              description: "Its workers have ended or reach no node, or the timer of `unibus job stats --prometheus` fails. For a deleted queue, the alert ends after a day."
+  - name: failing attempts are told over all workers, but not a few or a single burst
+    interval: 1m
+    input_series:
+      - { series: 'unibus_worker_attempts_total{room="q", service="mail", outcome="retried", code="failed", instance="a"}', values: "0+6x20" }
+      - { series: 'unibus_worker_attempts_total{room="q", service="mail", outcome="done", instance="b"}', values: "0+6x20" }
+      - { series: 'unibus_worker_attempts_total{room="q", service="flaky", outcome="retried", code="failed", instance="a"}', values: "0+6x20" }
+      - { series: 'unibus_worker_attempts_total{room="q", service="flaky", outcome="done", instance="b"}', values: "0+60x20" }
+      - { series: 'unibus_worker_attempts_total{room="q", service="burst", outcome="retried", code="failed", instance="a"}', values: "0 50x19" }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: UnibusAttemptsFailing
+        exp_alerts: []
+      - eval_time: 18m
+        alertname: UnibusAttemptsFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: mail }
+            exp_annotations:
+              summary: "Attempts of mail in q keep failing"
+              description: "More than a quarter fail, or jobs wait for a retry while none is done. `unibus job stats q` counts them by error."
+  - name: jobs in a long backoff are told unless others of their service are done, or it is paused
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_retrying_jobs{room="q", service="webhook", instance="a"}', values: "20x20" }
+      - { series: 'unibus_queue_retrying_jobs{room="q", service="webhook", instance="b"}', values: "20x20" }
+      - { series: 'unibus_queue_jobs_ended_total{room="q", service="webhook", state="done", instance="a"}', values: "7x20" }
+      - { series: 'unibus_queue_jobs_ended_total{room="q", service="webhook", state="done", instance="b"}', values: "7x20" }
+      - { series: 'unibus_queue_retrying_jobs{room="q", service="busy"}', values: "1x20" }
+      - { series: 'unibus_queue_jobs_ended_total{room="q", service="busy", state="done"}', values: "0+5x20" }
+      - { series: 'unibus_queue_retrying_jobs{room="q", service="held"}', values: "20x20" }
+      - { series: 'unibus_queue_paused{room="q", service="held"}', values: "1x20" }
+      - { series: 'unibus_queue_retrying_jobs{room="q", service="delayed"}', values: "0x20" }
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: UnibusAttemptsFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: webhook }
+            exp_annotations:
+              summary: "Attempts of webhook in q keep failing"
+              description: "More than a quarter fail, or jobs wait for a retry while none is done. `unibus job stats q` counts them by error."
+  - name: two workers that report the same make one alert
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_stuck_jobs{room="q", service="order", instance="a"}', values: "1x10" }
+      - { series: 'unibus_queue_stuck_jobs{room="q", service="order", instance="b"}', values: "1x10" }
+      - { series: 'unibus_queue_overdue_tick_seconds{room="q", service="report", instance="a"}', values: "0+60x10" }
+      - { series: 'unibus_queue_overdue_tick_seconds{room="q", service="report", instance="b"}', values: "0+60x10" }
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: UnibusJobsStuck
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: order }
+            exp_annotations:
+              summary: "Jobs of order in q are stuck"
+              description: "Their replays diverge. `unibus job show` names the steps and the cure."
+      - eval_time: 6m
+        alertname: UnibusScheduleOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: report }
+            exp_annotations:
+              summary: "A schedule of report in q makes no jobs"
+              description: "It needs a worker that allows its submitter, and space in the queue. `unibus job stats q` names it, with the command that removes it."
+  - name: a deployment neither hides a forgotten pause nor looks like the end of all workers
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_paused{room="q", service="mail", instance="old"}', values: "1x30 stale" }
+      - { series: 'unibus_queue_paused{room="q", service="mail", instance="new"}', values: "_x33 1x40" }
+      - { series: 'unibus_queue_stats_time_seconds{room="q", instance="old"}', values: "0+60x30 stale" }
+      - { series: 'unibus_queue_stats_time_seconds{room="q", instance="new"}', values: "_x33 1980+60x40" }
+    alert_rule_test:
+      - eval_time: 65m
+        alertname: UnibusServicePaused
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q, service: mail }
+            exp_annotations:
+              summary: "mail in q has been paused for an hour"
+              description: "`unibus job stats q` says by whom, and `unibus job resume q mail` ends the pause."
+      - eval_time: 65m
+        alertname: UnibusQueueMetricsStale
+        exp_alerts: []
+  - name: the end of the last worker is told
+    interval: 1m
+    input_series:
+      - { series: 'unibus_queue_stats_time_seconds{room="q", instance="a"}', values: "0+60x5 stale" }
+      - { series: 'unibus_queue_stats_time_seconds{room="q", instance="b"}', values: "0+60x5 stale" }
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: UnibusQueueMetricsStale
+        exp_alerts:
+          - exp_labels: { severity: warning, room: q }
+            exp_annotations:
+              summary: "Nothing reports the state of q"
+              description: "Its workers have ended or reach no node, or the timer of `unibus job stats --prometheus` fails. For a deleted queue, the alert ends after a day."

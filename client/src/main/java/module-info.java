@@ -3,6 +3,7 @@
 module io.unibus.client {
     requires transitive io.unibus.protocol;
     requires io.nats.jnats;
+    requires jdk.httpserver; // serves the metrics of a worker
     requires jdk.security.auth;
     requires jdk.unsupported; // a replay creates a stored error without its constructor
     requires org.bouncycastle.lts.prov;

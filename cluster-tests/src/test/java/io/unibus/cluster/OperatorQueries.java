@@ -36,7 +36,7 @@ final class OperatorQueries {
     /** Returns the queries of a node's metrics. Those of a queue come from a member. */
     static List<String> all() {
         return Stream.concat(ofDashboard().stream(), find("expr: (.*)", read("alerts.yaml")))
-                .filter(query -> !query.contains("unibus_queue_"))
+                .filter(query -> !query.contains("unibus_queue_") && !query.contains("unibus_worker_"))
                 .toList();
     }
 

@@ -3,11 +3,13 @@ package io.unibus.cli.gateway;
 import io.unibus.cli.program.Version;
 import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.call.ServiceInfo;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.chat.ChatServer;
 import io.unibus.gateway.chat.EventJournal;
 import io.unibus.gateway.loopback.LoopbackAddress;
 import io.unibus.gateway.loopback.LoopbackServer;
+import io.unibus.protocol.RoomId;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Function;
@@ -16,12 +18,14 @@ import java.util.function.Function;
 public final class ChatPage implements AutoCloseable {
     private final Gateway gateway;
     private final LoopbackServer server;
-    private final String link;
+    private final ChatServer chat;
+    private final Optional<String> first;
 
-    private ChatPage(Gateway gateway, LoopbackServer server, String link) {
+    private ChatPage(Gateway gateway, LoopbackServer server, ChatServer chat, Optional<String> first) {
         this.gateway = gateway;
         this.server = server;
-        this.link = link;
+        this.chat = chat;
+        this.first = first;
     }
 
     /**
@@ -39,7 +43,7 @@ public final class ChatPage implements AutoCloseable {
             Optional<String> first = room.map(name -> gateway.room(name).id().value());
             // The handler asks for its secrets itself, since the page's files need none.
             LoopbackServer server = LoopbackListener.start(address, ChatServer.LIMITS, exchange -> {}, chat);
-            return new ChatPage(gateway, server, chat.link(server.url(), first));
+            return new ChatPage(gateway, server, chat, first);
         } catch (RuntimeException e) {
             gateway.close();
             throw e;
@@ -48,7 +52,19 @@ public final class ChatPage implements AutoCloseable {
 
     /** Returns the link that works once. */
     public String link() {
-        return link;
+        return chat.link(server.url(), first);
+    }
+
+    /** Returns the same link, with another room to show first. */
+    public String linkTo(RoomId room) {
+        return chat.link(server.url(), Optional.of(room.value()));
+    }
+
+    /** Returns whether the page's client sees a worker in a queue. */
+    public boolean seesWorkerIn(RoomId queue) {
+        return gateway.room(queue.value()).present().stream()
+                .flatMap(instance -> instance.services().stream())
+                .anyMatch(ServiceInfo::takesJobs);
     }
 
     /** Waits until the page is closed, or throws why its client has ended. */

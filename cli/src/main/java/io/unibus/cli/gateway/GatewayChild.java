@@ -54,17 +54,8 @@ final class GatewayChild {
     }
 
     private void pass(String signal) {
-        if (signal.equals("TERM")) {
-            process.destroy();
-        } else if (process.isAlive()
-                && !(signal.equals("INT") && ProcessStatus.isInForeground())) { // Ctrl-C reaches both
-            try {
-                ChildPrograms.builder("/bin/sh", "-c", "kill -s " + signal + " " + process.pid())
-                        .inheritIO()
-                        .start();
-            } catch (IOException e) {
-                System.err.println("cannot pass SIG" + signal + " to the command: " + e.getMessage());
-            }
+        if (!(signal.equals("INT") && ProcessStatus.isInForeground())) { // Ctrl-C reaches both
+            ProcessSignals.send(signal, process);
         }
     }
 

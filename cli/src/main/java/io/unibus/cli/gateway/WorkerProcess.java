@@ -3,6 +3,7 @@ package io.unibus.cli.gateway;
 import io.unibus.cli.call.ProcessTree;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.ProcessSignals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +55,11 @@ public final class WorkerProcess implements AutoCloseable {
     /** Passes on the command's exit code when there is one. */
     public void onExit(IntConsumer action) {
         var unused = tree.command().onExit().thenAccept(process -> action.accept(process.exitValue()));
+    }
+
+    /** Sends a signal, like {@code INT}, to the command alone. */
+    public void signal(String name) {
+        ProcessSignals.send(name, tree.command());
     }
 
     /**

@@ -7,6 +7,7 @@ import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.ConfirmationPrompt;
+import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
@@ -60,20 +61,21 @@ abstract class JobChangeCommand extends JobRoomCommand implements IExitCodeGener
     protected final void run(Identity identity, ControlPlaneClient client) {
         filter.check(spec, changes(), !ids.isEmpty());
         if (ids.isEmpty()) {
-            withJobs(identity, this::changeAll);
+            inRoom(identity, notices(), (bus, room) -> changeAll(room));
         } else {
             withJobs(identity, jobs -> ids.forEach(id -> changeOrReport(jobs, id)));
         }
     }
 
-    private void changeAll(JobQueue jobs) {
+    private void changeAll(BusRoom room) {
+        JobQueue jobs = room.jobs();
         List<BulkChange> counted = filter.chosenAmong(changes()).stream()
                 .map(kind -> BulkChange.count(jobs, filter, kind, notices()::tell, this::report))
                 .toList();
         filter.doubtIn(jobs).ifPresent(notices()::tell);
         for (BulkChange change : counted) {
-            if (change.warn(err())) {
-                confirmation.require(err(), "Go on?");
+            if (change.warn(err(), "In the queue " + room.subject() + " " + onBus())) {
+                confirmation.require(err(), "Change the jobs of " + room.subject() + "?");
             }
         }
         counted.forEach(change -> change.apply(out()));

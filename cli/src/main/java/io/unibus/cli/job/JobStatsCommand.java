@@ -1,6 +1,5 @@
 package io.unibus.cli.job;
 
-import io.unibus.cli.job.stats.QueueMetrics;
 import io.unibus.cli.job.stats.StatsReport;
 import io.unibus.cli.options.JsonOption;
 import io.unibus.client.ControlPlaneClient;
@@ -17,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 @Command(
         name = "stats",
         description =
-                "Count the jobs of each service, and show why they wait, what holds the space, and how long ended jobs stay.",
+                "Count the jobs of each service and their errors, and show why they wait, what holds the space, and how long ended jobs stay.",
         footer = {"", "Examples:", "  unibus job stats team.jobs", "  unibus job stats team.jobs --prometheus"})
 final class JobStatsCommand extends JobRoomCommand {
     /** Early enough for one who looks once a day at a queue that takes four days to fill. */
@@ -37,16 +36,14 @@ final class JobStatsCommand extends JobRoomCommand {
         }
         inRoom(identity, notices(), (bus, room) -> {
             JobQueue jobs = room.jobs();
-            Clock clock = Clock.systemUTC();
             if (prometheus) {
-                QueueMetrics metrics = new QueueMetrics(out(), room.subject(), jobs.stats());
-                metrics.print(QueueAdmin.of(jobs).loads(), jobs.questions(), clock.instant());
-                metrics.printConversations(conversationFullness(jobs));
+                out().print(QueueAdmin.of(jobs).metrics());
+                out().flush();
             } else if (json.isSet()) {
                 printJson(StatsReport.read(jobs).toJson());
             } else {
                 StatsReport report = StatsReport.read(jobs);
-                report.print(out(), roomName(), clock.instant());
+                report.print(out(), roomName(), Clock.systemUTC().instant());
                 if (Math.max(report.stats().fullness(), conversationFullness(jobs)) >= NEARLY_FULL) {
                     out().println();
                     out().println("To make more space, " + QueueAdmin.of(jobs).growthAdvice() + ".");

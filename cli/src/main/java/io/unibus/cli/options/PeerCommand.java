@@ -36,6 +36,11 @@ public abstract class PeerCommand extends BaseCommand {
         return Objects.requireNonNull(peer);
     }
 
+    /** Returns the words that tell a person on which bus a change will happen. */
+    protected final String onBus() {
+        return "on the bus at " + peer().node().publicUrl();
+    }
+
     /** Returns the builder of a client of the bus, for the rooms that the command names. */
     protected final UnibusClientBuilder bus(Identity identity, ClientListener listener) {
         return peer().bus().identity(identity).onlyNamedRooms().listener(listener);

@@ -42,7 +42,7 @@ final class RoomDeleteCommand extends RoomSubcommand {
         RoomId id = room.roomId();
         confirmation.require(
                 spec.commandLine().getErr(),
-                "Delete room " + id + " (" + room.subject() + ", " + target.remark() + ") for ever?");
+                "Delete room " + id + " (" + room.subject() + ", " + target.remark() + ") " + onBus() + " for ever?");
         withRooms(identity, client, rooms -> {
             rooms.delete(id);
             return id;

@@ -55,7 +55,7 @@ final class RoomResizeCommand extends OneRoomCommand {
         }
         Optional<ChainState> chain =
                 withRooms(identity, client, rooms -> rooms.verify(room)).map(VerifiedChain::state);
-        chain.flatMap(state -> planFor(state, identity)).ifPresent(this::confirm);
+        chain.ifPresent(state -> planFor(state, identity).ifPresent(plan -> confirm(plan, state)));
         Optional<HistoryPolicy> shown = chain.flatMap(state -> state.policy().history());
         try (UnibusClient bus = bus(identity, notices()).connect()) {
             HistoryPolicy limits = bus.room(room).resize(present -> changed(present, shown));
@@ -81,13 +81,14 @@ final class RoomResizeCommand extends OneRoomCommand {
                 Objects.requireNonNullElse(bytes, present.maxBytes()));
     }
 
-    private void confirm(ResizePlan plan) {
+    private void confirm(ResizePlan plan, ChainState chain) {
+        String question = "Resize " + chain.subject() + " " + onBus() + "?";
         PrintWriter err = spec.commandLine().getErr();
         plan.consequences().forEach(notices()::tell);
         if (plan.deletes()) {
-            confirmation.require(err, "Go on?");
+            confirmation.require(err, question);
         } else {
-            confirmation.askAtTerminal(err, "Go on?");
+            confirmation.askAtTerminal(err, question);
         }
     }
 

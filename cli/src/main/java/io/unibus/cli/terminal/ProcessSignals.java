@@ -1,6 +1,8 @@
 package io.unibus.cli.terminal;
 
+import io.unibus.cli.program.ChildPrograms;
 import io.unibus.cli.program.OperatingSystem;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import org.slf4j.LoggerFactory;
 
@@ -10,6 +12,21 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProcessSignals {
     private ProcessSignals() {}
+
+    /** Sends a signal to a child, unless that has ended. Java itself can send only TERM and KILL. */
+    public static void send(String name, Process child) {
+        if (name.equals("TERM")) {
+            child.destroy();
+        } else if (child.isAlive()) {
+            try {
+                ChildPrograms.builder("/bin/sh", "-c", "kill -s " + name + " " + child.pid())
+                        .inheritIO()
+                        .start();
+            } catch (IOException e) {
+                System.err.println("cannot pass SIG" + name + " to the command: " + e.getMessage());
+            }
+        }
+    }
 
     /**
      * Runs an action at each such signal from now on, in a thread of the platform.

@@ -39,6 +39,8 @@
  *   <li>{@code unibus-outbox-1} (1): seals, sends, completes receipts. Waits for the bus.
  *   <li>the JVM's common pool: helps to verify a page of a history. Waits for nothing.
  *   <li>{@code unibus-probe-N} (one for each given URL, if there are several): finds a ready node at the start. Waits for it.
+ *   <li>{@code unibus-metrics} (up to 4 for each address, beside those of the JDK's server): answers scrapes. Waits for their
+ *       clients, and briefly for a reading of the queue.
  *   <li>{@code unibus-timer-1} (1): hands due tasks to the others. Waits for nothing.
  *   <li>{@code unibus-client-end-1}: runs {@code close} after a fault, or at the end of the process. Waits for the
  *       others.

@@ -35,7 +35,7 @@ final class Problems {
             case "invalid-params", "invalid-request" -> 400;
             case "revoked" -> 403;
             case "room-not-found", "job-not-found", "unknown-stream" -> 404;
-            case "conflict", "state-in-use", "ambiguous-room", "room-without-history" -> 409;
+            case "conflict", "cannot-listen", "state-in-use", "ambiguous-room", "room-without-history" -> 409;
             case "messages-lost" -> 410;
             case "internal", "state-directory", "sealing", "local-file" ->
                 error.ran().isPresent() ? 502 : 500;

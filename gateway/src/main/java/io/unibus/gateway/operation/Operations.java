@@ -72,6 +72,7 @@ public final class Operations {
             plain("jobs.pause", JobOperations.changeService(JobQueue::pause)),
             plain("jobs.resume", JobOperations.changeService(JobQueue::resume)),
             plain("jobs.stats", JobOperations::stats),
+            entry("jobs.metrics", Kind.STREAM, Place.REGISTRY, MetricsStream::serve),
             entry("schedules.set", Kind.SHORT, Place.WORKER, JobOperations::schedule),
             plain("schedules.list", JobOperations::schedules),
             plain("schedules.remove", JobOperations::unschedule),

@@ -1,5 +1,6 @@
 package io.unibus.gateway.view;
 
+import io.unibus.client.internal.inspect.FailureGroup;
 import io.unibus.client.internal.inspect.ServiceLoad;
 import io.unibus.client.internal.inspect.SpaceUse;
 import io.unibus.client.internal.inspect.StartObstacle;
@@ -27,6 +28,17 @@ public final class AdminViews {
         return load.obstacle()
                 .map(one -> fields.with("obstacle", obstacle(one)))
                 .orElse(fields);
+    }
+
+    public static JsonMap failure(FailureGroup group) {
+        return Json.object()
+                .with("service", group.service())
+                .with("code", group.code())
+                .with("error", group.error())
+                .with("failed", group.failed())
+                .with("retrying", group.retrying())
+                .with("latest_at", group.latest().toString())
+                .with("example", group.example());
     }
 
     public static JsonMap space(SpaceUse use) {

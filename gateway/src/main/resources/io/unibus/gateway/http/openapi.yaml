@@ -818,6 +818,22 @@ paths:
                 $ref: "#/components/schemas/QueueStats"
         default:
           $ref: "#/components/responses/Problem"
+  /rooms/{room}/job-metrics:
+    get:
+      operationId: jobs.metrics
+      summary: "Serve the metrics of a queue and of this worker for Prometheus, while this stream lasts"
+      parameters:
+      - $ref: "#/components/parameters/room"
+      - $ref: "#/components/parameters/listen"
+      responses:
+        "200":
+          description: Events.
+          content:
+            text/event-stream:
+              x-item:
+                $ref: "#/components/schemas/MetricsAddress"
+        default:
+          $ref: "#/components/responses/Problem"
   /rooms/{room}/schedules:
     get:
       operationId: schedules.list
@@ -2166,6 +2182,13 @@ components:
       schema:
         type: boolean
       description: Skips the undos of its steps.
+    listen:
+      name: listen
+      in: query
+      required: true
+      schema:
+        type: string
+      description: The HOST:PORT at which /metrics is served. The port 0 takes a free one.
     name:
       name: name
       in: path
@@ -2400,6 +2423,7 @@ components:
         "409":
         - ambiguous-room
         - cancelled
+        - cannot-listen
         - conflict
         - ended
         - state-in-use
@@ -3661,6 +3685,17 @@ components:
           type: string
         file:
           $ref: "#/components/schemas/FileNotice"
+        seq:
+          type: integer
+          format: int64
+    MetricsAddress:
+      type: object
+      required:
+      - address
+      - seq
+      properties:
+        address:
+          type: string
         seq:
           type: integer
           format: int64

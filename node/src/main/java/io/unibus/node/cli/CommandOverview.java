@@ -27,6 +27,7 @@ final class CommandOverview {
               who            List who is present in a room, and their services.
 
             Connect programs:
+              work           Run the tasks of a Python or TypeScript app.
               serve          Offer a command or an HTTP server as a service.
               call           Call a service, and print its reply.
               job            Submit, schedule and manage the jobs of a queue.

@@ -28,6 +28,7 @@ import io.unibus.cli.program.OperatingSystem;
 import io.unibus.cli.room.RoomCommand;
 import io.unibus.cli.sharedvalue.ValueCommand;
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.work.WorkCommand;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.IdentityException;
@@ -67,6 +68,7 @@ import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -83,7 +85,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  unibus dev -- python3 worker.py",
+            "  unibus dev -- unibus work shop.tasks",
             "  unibus demo",
             "  unibus node",
             "  unibus invite --name alice --admin",
@@ -107,6 +109,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             ListenCommand.class,
             FileCommand.class,
             ChatCommand.class,
+            WorkCommand.class,
             ServeCommand.class,
             CallCommand.class,
             WhoCommand.class,
@@ -138,6 +141,19 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
     /** The commands that run a node, or work on its files. */
     private static final Set<String> NODE_COMMANDS =
             Set.of("node", "dev", "demo", "test-node", "init", "cluster-key", "snapshot", "migrate", "verify");
+
+    private static final String TO_SEARCH =
+            "`unibus job list ROOM` searches with --key, --tag, --tenant, --error, --since or --until";
+
+    /** The commands that people guess, and whose spelling does not lead to the right ones. */
+    private static final Map<String, String> GUESSES = Map.of(
+            "unibus job run",
+            "`unibus job submit` adds a job, `unibus job retry` runs a delayed or failed one now, and `unibus work`"
+                    + " runs the tasks of an app",
+            "unibus job search",
+            TO_SEARCH,
+            "unibus job find",
+            TO_SEARCH);
 
     @SuppressWarnings("UnusedVariable") // picocli sets it, and prints the version itself
     @Option(
@@ -229,9 +245,14 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
     private static String usageMessage(CommandLine.ParameterException e) {
         if (e instanceof CommandLine.UnmatchedArgumentException unmatched) {
             String kind = e.getCommandLine().getSubcommands().isEmpty() ? "unexpected argument" : "there is no command";
+            String word = unmatched.getUnmatched().get(0);
+            String guess = GUESSES.get(e.getCommandLine().getCommandSpec().qualifiedName() + " " + word);
+            if (guess != null) {
+                return kind + " '" + word + "': " + guess;
+            }
             List<String> similar = unmatched.getSuggestions();
             return (unmatched.isUnknownOption() ? "there is no option" : kind)
-                    + " '" + unmatched.getUnmatched().get(0) + "'"
+                    + " '" + word + "'"
                     + (similar.isEmpty()
                             ? TextPreprocessor.adviceFor(e.getCommandLine())
                             : "; did you mean " + String.join(" or ", similar) + "?");

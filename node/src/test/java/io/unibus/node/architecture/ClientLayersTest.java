@@ -56,6 +56,7 @@ final class ClientLayersTest {
             "queue.output",
             "queue.conversation",
             "queue.salvage",
+            "queue.metrics",
             "queue.worker",
             "queue.view",
             "queue.upkeep",

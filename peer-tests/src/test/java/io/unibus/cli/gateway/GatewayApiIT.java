@@ -234,6 +234,7 @@ final class GatewayApiIT {
                 alice.begin("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','delay_ms':600000},{'service':''}]"));
         alice.ask("jobs.content", job);
         alice.ask("jobs.stats", QUEUE);
+        alice.item(alice.open("jobs.metrics", QUEUE + ",'listen':'127.0.0.1:0'"));
         Json work = alice.open("work", service + ",'confirms_start':true");
         String stream = "'stream':" + alice.item(work).get("stream").orElseThrow();
         alice.ask("started", stream);

@@ -147,7 +147,7 @@ final class FlowCommandsIT {
                 .await("the wait", () -> job.details().awaitedSignal().isPresent());
         assertThat(succeed("job show flows " + job.id()).lines()).contains("WAITS FOR answer");
         assertThat(succeed("job list flows").lines())
-                .anyMatch(row -> row.startsWith(job.id()) && row.endsWith(" - answer"));
+                .anyMatch(row -> row.startsWith(job.id()) && row.endsWith(" - answer - -"));
         assertFails("alice", answer + " pay", 1, "(question-not-yours)");
         assertThat(scene.run("bob", answer + " pay --comment now --question " + first)
                         .exitCode())

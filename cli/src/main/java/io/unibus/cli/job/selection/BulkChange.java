@@ -61,8 +61,12 @@ public final class BulkChange {
         }
     }
 
-    /** Prints what the change will do if that needs a confirmation, and returns whether it does. */
-    public boolean warn(PrintWriter err) {
+    /**
+     * Prints what the change will do if that needs a confirmation, and returns whether it does.
+     *
+     * @param place the words that begin the sentence, and name the queue and the bus
+     */
+    public boolean warn(PrintWriter err, String place) {
         if (kind == JobChange.RETRY || chosen.count() == 0) {
             return false;
         }
@@ -73,7 +77,7 @@ public final class BulkChange {
             case CANCEL, FORCE_CANCEL -> "cancel " + jobs;
             case ACCEPT_NEW_PATH -> "let " + jobs + " go on with the present handler";
         };
-        err.println("This will " + effect + ", and cannot be undone."
+        err.println(place + ", this will " + effect + ". That cannot be undone."
                 + countIfAny("Submitted by other members", chosen.ofOthers())
                 + countIfAny("Further children that go with them", chosen.descendants())
                 + countIfAny("Jobs whose undos are skipped", kind == JobChange.FORCE_CANCEL ? chosen.withUndos() : 0));

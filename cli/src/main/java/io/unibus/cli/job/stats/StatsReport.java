@@ -2,13 +2,16 @@ package io.unibus.cli.job.stats;
 
 import io.unibus.cli.job.table.JobCells;
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.ShellWords;
 import io.unibus.cli.terminal.TableWidth;
 import io.unibus.cli.terminal.TextTable;
+import io.unibus.client.internal.inspect.FailureGroup;
 import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.internal.inspect.ServiceLoad;
 import io.unibus.client.internal.inspect.SpaceUse;
 import io.unibus.client.internal.inspect.StartObstacle;
 import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.QueueStats;
 import io.unibus.client.job.QueueStats.ServiceStats;
 import io.unibus.gateway.json.JsonMap;
@@ -29,19 +32,30 @@ import java.util.Optional;
  * @param endedSince the time from which on the queue has all done and cancelled jobs; empty if it has dropped none
  */
 public record StatsReport(
-        QueueStats stats, List<ServiceLoad> loads, List<SpaceUse> space, Optional<Instant> endedSince) {
+        QueueStats stats,
+        List<ServiceLoad> loads,
+        List<FailureGroup> failures,
+        List<JobSchedule> schedules,
+        List<SpaceUse> space,
+        Optional<Instant> endedSince) {
     private static final double LEAST_SHARE = 0.01;
+    private static final int MAX_ERRORS = 20;
+
+    /** The time after which a tick is overdue, and not just being written. */
+    private static final Duration TICK_TIME = Duration.ofSeconds(5);
 
     public static StatsReport read(JobQueue jobs) {
         QueueStats stats = jobs.stats();
         QueueAdmin admin = QueueAdmin.of(jobs);
         List<SpaceUse> space = admin.spaceUses();
-        return new StatsReport(stats, admin.loads(), space, admin.stories().endedSince());
+        List<FailureGroup> failures = admin.failures();
+        return new StatsReport(stats, admin.loads(), failures, jobs.schedules(), space, admin.stories().endedSince());
     }
 
     public JsonMap toJson() {
         return JobViews.stats(stats)
                 .with("loads", JsonViews.list(loads, AdminViews::load))
+                .with("failures", JsonViews.list(failures, AdminViews::failure))
                 .with("space", JsonViews.list(space, AdminViews::space))
                 .withOptional("ended_since", endedSince.map(Instant::toString));
     }
@@ -50,6 +64,7 @@ public record StatsReport(
     public void print(PrintWriter out, String room, Instant now) {
         printCounts(out, now);
         out.println();
+        printFailures(out, room, now);
         stats.services().stream()
                 .filter(service -> service.stuck() > 0)
                 .forEach(service -> out.println("Stuck jobs of " + service.service() + ": " + service.stuck()
@@ -65,9 +80,41 @@ public record StatsReport(
                 .filter(obstacle -> obstacle.kind() != StartObstacle.Kind.PAUSED)
                 .ifPresent(obstacle -> out.println(
                         PrintableText.of("Work for " + load.service() + " is waiting: " + obstacle.text() + "."))));
+        printOverdue(out, room, now);
         printRetention(out);
         out.println("The queue is " + percent(stats.fullness()) + " full.");
         printSpace(out, room);
+    }
+
+    private void printFailures(PrintWriter out, String room, Instant now) {
+        if (failures.isEmpty()) {
+            return;
+        }
+        TextTable table = new TextTable("SERVICE", "FAILED", "RETRYING", "LATEST", "LATEST JOB", "LAST ERROR");
+        failures.stream()
+                .limit(MAX_ERRORS)
+                .forEach(group -> table.row(
+                        group.service(),
+                        group.failed(),
+                        group.retrying(),
+                        TableWidth.age(Duration.between(group.latest(), now)),
+                        group.example(),
+                        group.error()));
+        table.print(out);
+        if (failures.size() > MAX_ERRORS) {
+            out.println("Rarer errors, which --json has: " + (failures.size() - MAX_ERRORS) + ".");
+        }
+        out.println("`unibus job list " + room + " --error TEXT` finds the jobs with an error.");
+        out.println();
+    }
+
+    private void printOverdue(PrintWriter out, String room, Instant now) {
+        schedules.stream()
+                .filter(schedule -> schedule.next().plus(TICK_TIME).isBefore(now))
+                .forEach(schedule -> out.println(PrintableText.of("The schedule '" + schedule.name()
+                        + "' is overdue since " + JobCells.time(schedule.next()) + ". It needs a worker of "
+                        + schedule.service() + ", and space in the queue. If no program has it any more, remove it with"
+                        + " `unibus job unschedule " + room + " " + ShellWords.quote(schedule.name()) + "`.")));
     }
 
     private void printRetention(PrintWriter out) {

@@ -1,6 +1,7 @@
 package io.unibus.cli.job.table;
 
 import io.unibus.cli.terminal.TextTable;
+import io.unibus.client.internal.inspect.ErrorNames;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobSchedule;
@@ -70,6 +71,14 @@ public final class JobCells {
     public static String children(JobDetails job) {
         JobDetails.ChildCounts counts = job.childCounts();
         return counts.total() == 0 ? "-" : counts.done() + "/" + counts.total();
+    }
+
+    /** Returns the beginning of the latest error of its attempts, also if a later one has succeeded. */
+    public static String lastError(JobDetails job) {
+        return job.errors().stream()
+                .reduce((earlier, later) -> later)
+                .map(error -> ErrorNames.lineOf(error.code(), error.text()))
+                .orElse("-");
     }
 
     /** Returns the tags as they are typed. */

@@ -13,8 +13,8 @@ import java.util.function.ObjLongConsumer;
 /** Prints the jobs of a search as they are found, and ends it when nobody reads them. Each method returns their number. */
 public final class SearchPrinter {
     private static final List<String> HEADINGS =
-            List.of("JOB", "SERVICE", "STATE", "ATTEMPTS", "TIME", "BY", "TENANT", "KEY", "TAGS");
-    private static final List<Integer> WIDTHS = List.of(32, 12, 20, 8, 20, 10, 10, 12, 0);
+            List.of("JOB", "SERVICE", "STATE", "ATTEMPTS", "TIME", "BY", "TENANT", "KEY", "TAGS", "LAST ERROR");
+    private static final List<Integer> WIDTHS = List.of(32, 12, 20, 8, 20, 10, 10, 12, 16, 0);
 
     private final PrintWriter out;
     private final JobSearch search;
@@ -59,6 +59,7 @@ public final class SearchPrinter {
                 JobCells.submitter(info),
                 job.tenant().orElse("-"),
                 info.key().orElse("-"),
-                job.tags().isEmpty() ? "-" : String.join(" ", JobCells.tags(job)));
+                job.tags().isEmpty() ? "-" : String.join(" ", JobCells.tags(job)),
+                JobCells.lastError(job));
     }
 }

@@ -28,6 +28,12 @@ public interface QueueAdmin {
     /** Returns the services that have jobs, schedules or workers, sorted by name. It may wait as {@link #obstacleOf} does. */
     List<ServiceLoad> loads();
 
+    /** Returns the failed jobs, and those that wait for another attempt, by service and last error. The largest group is first. */
+    List<FailureGroup> failures();
+
+    /** Returns the state of the queue in the text format of Prometheus. It may ask who is present. */
+    String metrics();
+
     /** Returns what holds the space, the largest share first. */
     List<SpaceUse> spaceUses();
 

@@ -30,14 +30,22 @@ import picocli.CommandLine.Spec;
             "",
             "The node listens on free ports of 127.0.0.1, and admits only its own users. Its data and your profile for it"
                     + " stay in one directory, which git ignores. Delete that to start anew. The command prints the line"
-                    + " that other terminals need, and leaves your saved profiles alone.",
+                    + " that other terminals need, and leaves your saved profiles alone. It sets UNIBUS_DEV=1, so that an"
+                    + " app creates its own queue.",
             "",
             "After Ctrl-C, COMMAND gets SIGTERM and a minute to finish its jobs. If COMMAND exits by itself, unibus dev"
                     + " exits with the same code."
         },
-        footer = {"", "Examples:", "  unibus dev -- python3 worker.py", "  unibus dev --no-browser"})
+        footer = {
+            "",
+            "Examples:",
+            "  unibus dev -- unibus work shop.tasks",
+            "  unibus dev -- python3 worker.py",
+            "  unibus dev --no-browser"
+        })
 public final class DevCommand extends PageCommand implements Callable<Integer> {
-    private static final Duration DRAIN_LIMIT = Duration.ofMinutes(1);
+    /** The minute for which a worker drains by default, and the time to hand back the jobs that still run. */
+    private static final Duration DRAIN_LIMIT = Duration.ofSeconds(70);
 
     @Option(
             names = "--data-dir",
@@ -74,24 +82,36 @@ public final class DevCommand extends PageCommand implements Callable<Integer> {
                             .listener(listener)
                             .connect())) {
                 end.watch("dev-page", page::awaitEnd);
-                return end.isSignalled() ? ExitCode.OK.code() : serve(folder, page, end);
+                return end.isSignalled() ? ExitCode.OK.code() : serve(folder, new PageQueue(profile, page), end);
             }
         }
     }
 
-    private int serve(DevFolder folder, ChatPage page, EndWatch end) {
+    private int serve(DevFolder folder, PageQueue page, EndWatch end) {
         DevEnvironment environment = DevEnvironment.ofProcess(folder.profile());
-        tell("the queue " + DevSetup.QUEUE + " is ready, with its data in " + dataDir
+        tell((runsApp() ? "the node" : "the queue " + DevSetup.QUEUE) + " is ready, with its data in " + dataDir
                 + ". To use it in another terminal, run:");
         out().println(environment.shellLine());
-        announce(page.link(), "unibus dev");
-        return command.isEmpty() ? end.await() : runWorker(environment, end);
+        out().flush();
+        if (!runsApp()) {
+            announce(page.link(), "unibus dev");
+        }
+        return command.isEmpty() ? end.await() : runWorker(environment, page, end);
     }
 
-    private int runWorker(DevEnvironment environment, EndWatch end) {
+    /** Returns whether the command is {@code unibus work}, also behind a program such as {@code npx} or {@code python -m}. */
+    private boolean runsApp() {
+        int work = command.indexOf("work");
+        return work > 0 && command.get(work - 1).endsWith("unibus");
+    }
+
+    private int runWorker(DevEnvironment environment, PageQueue page, EndWatch end) {
         String name = command.get(0);
         try (WorkerProcess worker = WorkerProcess.start(environment.resolve(command), environment::applyTo)) {
             worker.onExit(end::exit);
+            if (runsApp()) {
+                page.awaitLinkToWorker(end::isOver).ifPresent(link -> announce(link, "unibus dev"));
+            }
             int exitCode = end.await();
             if (end.isSignalled()) {
                 tell("waiting for " + name + " to finish its jobs; Ctrl-C cuts that short");

@@ -1,6 +1,7 @@
 package io.unibus.node.cli.dev;
 
-import java.nio.file.Files;
+import io.unibus.cli.program.Installation;
+import io.unibus.cli.terminal.ShellWords;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,22 +12,21 @@ import java.util.TreeMap;
 /**
  * The variables that lead the worker and other terminals to the node of {@code unibus dev}, and to no other.
  *
- * @param home the installation or source tree whose launcher has started this process
  * @param inherited the variables of this process
  */
-record DevEnvironment(Path profile, Optional<Path> home, Map<String, String> inherited) {
+record DevEnvironment(Path profile, Optional<Installation> installation, Map<String, String> inherited) {
     /** These would count for more than the profile, or mix another bus into it. */
     private static final List<String> RIVALS =
             List.of("UNIBUS_GATEWAY", "UNIBUS_IDENTITY", "UNIBUS_URL", "UNIBUS_CA", "UNIBUS_STATE", "UNIBUS_DATA_DIR");
 
     static DevEnvironment ofProcess(Path profile) {
-        return new DevEnvironment(
-                profile, Optional.ofNullable(System.getProperty("unibus.home")).map(Path::of), System.getenv());
+        return new DevEnvironment(profile, Installation.ofProcess(), System.getenv());
     }
 
     void applyTo(Map<String, String> variables) {
         RIVALS.forEach(variables::remove);
         variables.put("UNIBUS_PROFILE", profile.toString());
+        variables.put("UNIBUS_DEV", "1");
         searchPaths()
                 .forEach((name, path) -> variables.put(name, path + (isSet(name) ? ":" + inherited.get(name) : "")));
     }
@@ -35,7 +35,7 @@ record DevEnvironment(Path profile, Optional<Path> home, Map<String, String> inh
     String shellLine() {
         List<String> rivals = RIVALS.stream().filter(inherited::containsKey).toList();
         StringBuilder line = new StringBuilder(rivals.isEmpty() ? "" : "unset " + String.join(" ", rivals) + "; ");
-        line.append("export UNIBUS_PROFILE=").append(quote(profile));
+        line.append("export UNIBUS_PROFILE=").append(quote(profile)).append(" UNIBUS_DEV=1");
         searchPaths()
                 .forEach((name, path) ->
                         line.append(" " + name + "=" + quote(path) + (isSet(name) ? ":\"$" + name + "\"" : "")));
@@ -45,20 +45,18 @@ record DevEnvironment(Path profile, Optional<Path> home, Map<String, String> inh
     /** Returns a command in which the program {@code unibus} is this one, which need not be on the PATH. */
     List<String> resolve(List<String> command) {
         List<String> words = new ArrayList<>(command);
-        home.filter(root -> command.get(0).equals("unibus"))
-                .ifPresent(root -> words.set(0, root.resolve("bin/unibus").toString()));
+        installation
+                .filter(own -> command.get(0).equals("unibus"))
+                .ifPresent(own -> words.set(0, own.launcher().toString()));
         return words;
     }
 
     /** Returns what a worker needs on its search paths: the command, and in a source tree the Python library. */
     private Map<String, Path> searchPaths() {
         Map<String, Path> paths = new TreeMap<>();
-        home.ifPresent(root -> {
-            Path library = root.resolve("sdk/python/src");
-            if (Files.isDirectory(library)) {
-                paths.put("PYTHONPATH", library);
-            }
-            paths.put("PATH", root.resolve("bin")); // another terminal lacks what npx or a venv has added
+        installation.ifPresent(own -> {
+            own.pythonSources().ifPresent(library -> paths.put("PYTHONPATH", library));
+            paths.put("PATH", own.home().resolve("bin")); // another terminal lacks what npx or a venv has added
         });
         return paths;
     }
@@ -68,7 +66,6 @@ record DevEnvironment(Path profile, Optional<Path> home, Map<String, String> inh
     }
 
     private static String quote(Path path) {
-        String text = path.toString();
-        return text.matches("[\\w/.@+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+        return ShellWords.quote(path.toString());
     }
 }

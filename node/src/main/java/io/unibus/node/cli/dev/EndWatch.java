@@ -61,6 +61,10 @@ final class EndWatch {
         }
     }
 
+    boolean isOver() {
+        return exitCode.isDone();
+    }
+
     boolean isSignalled() {
         return firstSignalAt.isDone();
     }

@@ -2,6 +2,7 @@ package io.unibus.node.cli.dev;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.cli.program.Installation;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +16,7 @@ final class DevEnvironmentTest {
                 new DevEnvironment(Path.of("/Al's $HOME/profile"), Optional.empty(), Map.of("UNIBUS_GATEWAY", "other"));
 
         assertThat(environment.shellLine())
-                .isEqualTo("unset UNIBUS_GATEWAY; export UNIBUS_PROFILE='/Al'\\''s $HOME/profile'");
+                .isEqualTo("unset UNIBUS_GATEWAY; export UNIBUS_PROFILE='/Al'\\''s $HOME/profile' UNIBUS_DEV=1");
     }
 
     @Test
@@ -23,10 +24,10 @@ final class DevEnvironmentTest {
         Map<String, String> inherited = Map.of("PATH", "/bin", "UNIBUS_PROFILE", "work", "UNIBUS_IDENTITY", "seed");
         Map<String, String> variables = new HashMap<>(inherited);
 
-        new DevEnvironment(Path.of("/profile"), Optional.of(Path.of("..")), inherited).applyTo(variables);
+        new DevEnvironment(Path.of("/profile"), Optional.of(new Installation(Path.of(".."))), inherited).applyTo(variables);
 
         assertThat(variables)
                 .isEqualTo(
-                        Map.of("PATH", "../bin:/bin", "PYTHONPATH", "../sdk/python/src", "UNIBUS_PROFILE", "/profile"));
+                        Map.of("PATH", "../bin:/bin", "PYTHONPATH", "../sdk/python/src", "UNIBUS_PROFILE", "/profile", "UNIBUS_DEV", "1"));
     }
 }

@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue.admin;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.inspect.FailureGroup;
 import io.unibus.client.internal.inspect.JobChange;
 import io.unibus.client.internal.inspect.JobSelection;
 import io.unibus.client.internal.inspect.JobStories;
@@ -12,9 +13,11 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.metrics.QueueGauges;
 import io.unibus.client.internal.queue.upkeep.QueueIdling;
 import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQueue;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,13 +33,16 @@ import java.util.stream.Stream;
 
 /** Explains a queue from its ledger and from the announcements of its workers. Thread-safe. */
 public final class LedgerAdmin implements QueueAdmin {
+    private final JobQueue queue;
     private final QueueLog log;
     private final QueueIdling idling;
     private final QueueViews views;
     private final RecentTakes takes;
     private final JobStories stories;
 
-    public LedgerAdmin(QueueLog log, QueueIdling idling, QueueViews views, RecentTakes takes, JobStories stories) {
+    public LedgerAdmin(
+            JobQueue queue, QueueLog log, QueueIdling idling, QueueViews views, RecentTakes takes, JobStories stories) {
+        this.queue = queue;
         this.log = log;
         this.idling = idling;
         this.views = views;
@@ -122,6 +128,24 @@ public final class LedgerAdmin implements QueueAdmin {
             loads.add(new ServiceLoad(name, workers.slotsOf(name), overdue, obstacle));
         }
         return loads;
+    }
+
+    @Override
+    public List<FailureGroup> failures() {
+        return idling.atEnd(state -> FailureCensus.of(state, views));
+    }
+
+    @Override
+    public String metrics() {
+        List<ServiceLoad> loads = look(this::loadsOf); // first, since it may wait for the answers of workers
+        QueueGauges.Reading reading = new QueueGauges.Reading(
+                queue.stats(),
+                loads,
+                failures(),
+                queue.questions(),
+                queue.hasFlows() ? queue.conversations().fullness() : 0,
+                log.host().runtime().instant());
+        return QueueGauges.textOf(log.host().epochs().sealingState().subject().value(), reading);
     }
 
     @Override

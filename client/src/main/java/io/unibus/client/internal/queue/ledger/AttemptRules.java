@@ -257,7 +257,7 @@ final class AttemptRules {
     /** Ends a job that has never started. The caller drops it. */
     void endAsReplaced(LedgerJob job, BinaryId successor) {
         job.successor = Optional.of(successor);
-        end(job, LedgerJob.Status.CANCELLED, LedgerJob.REPLACED);
+        end(job, LedgerJob.Status.CANCELLED, LedgerJob.REPLACED).cancelledTotal++;
     }
 
     /** Ends a job that no writer holds, unless it must undo first. */

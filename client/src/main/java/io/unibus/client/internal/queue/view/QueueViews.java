@@ -166,7 +166,6 @@ public final class QueueViews {
             case QueueRecord.Wait.SPACE -> Optional.of(JobDetails.WaitReason.SPACE);
             default -> signal.map(name -> JobDetails.WaitReason.SIGNAL);
         };
-        boolean isDeleted = marks.cover(job);
         return new Details(
                 infoOf(job),
                 phase,
@@ -176,15 +175,9 @@ public final class QueueViews {
                 timeIf(phase == JobPhase.DELAYED && job.due() != QueueRecord.Wait.ENDLESS, job.due()),
                 timeIf(!job.isOpen(), job.ended()),
                 job.isBeingCancelled(),
-                ifAny(isDeleted ? "" : job.progress()),
+                ifAny(marks.cover(job) ? "" : job.progress()),
                 job.steps().stream().map(LedgerJob.Step::name).toList(),
-                job.failures().stream()
-                        .map(failure -> new JobDetails.AttemptError(
-                                failure.attempt(),
-                                Instant.ofEpochMilli(failure.time()),
-                                failure.code(),
-                                isDeleted ? "" : textOf(job, failure)))
-                        .toList(),
+                errorsOf(job),
                 job.origin().map(origin -> origin.parent().toString()),
                 childrenOf(job),
                 ChildSummary.countsOf(job),
@@ -201,6 +194,17 @@ public final class QueueViews {
                 job.cancelledBy().flatMap(members::nameOf),
                 job.successor().map(BinaryId::toString),
                 undoOf(job));
+    }
+
+    public List<JobDetails.AttemptError> errorsOf(LedgerJob job) {
+        boolean isDeleted = marks.cover(job);
+        return job.failures().stream()
+                .map(failure -> new JobDetails.AttemptError(
+                        failure.attempt(),
+                        Instant.ofEpochMilli(failure.time()),
+                        failure.code(),
+                        isDeleted ? "" : textOf(job, failure)))
+                .toList();
     }
 
     private static Optional<JobDetails.UndoState> undoOf(LedgerJob job) {
