@@ -2,6 +2,7 @@ package io.unibus.client;
 
 import static io.unibus.client.QueueScene.JOB;
 import static io.unibus.client.QueueScene.LONG;
+import static io.unibus.client.QueueScene.MOMENT;
 import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -87,6 +88,19 @@ final class FullQueueTest {
             }
         });
         assertDone(jobs, 2);
+    }
+
+    @Test
+    void stepThatWaitsInTheOnlySlotOfAWorkerLetsAnotherServiceFreeItsSpace() {
+        scene.submit(JobRequest.to("other").text("x".repeat(700_000)));
+        JobHandle waiting = scene.submit(JOB);
+        scene.jobs(scene.world.bob)
+                .work(ServiceOffer.named("work").totalConcurrency(1), job -> step(job, "large", 600_000));
+        scene.world.time.pass(MOMENT);
+        assertThat(waiting.details().progress().orElseThrow()).contains("waits for space");
+        scene.jobs(scene.world.bob).work(ServiceOffer.named("other").totalConcurrency(1), job -> {});
+
+        assertDone(List.of(waiting), 1);
     }
 
     @Test

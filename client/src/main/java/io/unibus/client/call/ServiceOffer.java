@@ -34,7 +34,12 @@ public final class ServiceOffer {
     /** The values of an offer. They change only before the offer that holds them is made. */
     private static final class Options {
         String description = "";
-        int concurrency = DEFAULT_CONCURRENCY;
+        OptionalInt concurrency = OptionalInt.empty();
+        OptionalInt totalConcurrency = OptionalInt.empty();
+        OptionalInt attempts = OptionalInt.empty();
+        Optional<Duration> retryFor = Optional.empty();
+        Optional<Duration> backoff = Optional.empty();
+        Optional<Duration> timeLimit = Optional.empty();
         Set<Endpoint> allowed = Set.of();
         Optional<StartRate> rateLimit = Optional.empty();
         OptionalInt tenantConcurrency = OptionalInt.empty();
@@ -58,6 +63,11 @@ public final class ServiceOffer {
         Options next = new Options();
         next.description = options.description;
         next.concurrency = options.concurrency;
+        next.totalConcurrency = options.totalConcurrency;
+        next.attempts = options.attempts;
+        next.retryFor = options.retryFor;
+        next.backoff = options.backoff;
+        next.timeLimit = options.timeLimit;
         next.allowed = options.allowed;
         next.rateLimit = options.rateLimit;
         next.tenantConcurrency = options.tenantConcurrency;
@@ -91,7 +101,61 @@ public final class ServiceOffer {
      * handler of a job does not count while it waits, unless the offer has {@link #parkAtOnce}.
      */
     public ServiceOffer concurrency(int handlers) {
-        return with(next -> next.concurrency = MessageLimits.requireCapacity(handlers));
+        return with(next -> next.concurrency = OptionalInt.of(MessageLimits.requireCapacity(handlers)));
+    }
+
+    /**
+     * Limits the handlers that work at once in all those services of this client in the queue that have this option, from 1 to 1,024. Give
+     * each the same number. The services take fair turns, and one without its own {@link #concurrency(int)} may use all slots.
+     */
+    public ServiceOffer totalConcurrency(int handlers) {
+        if (handlers < 1 || handlers > MessageLimits.MAX_CAPACITY) {
+            throw new MalformedException("total-concurrency", "it must be from 1 to 1024, not " + handlers);
+        }
+        return with(next -> next.totalConcurrency = OptionalInt.of(handlers));
+    }
+
+    public OptionalInt totalConcurrency() {
+        return options.totalConcurrency;
+    }
+
+    /** Sets how often a job is tried, from 1 to 1,000, unless its submitter has chosen the attempts. The default is 5. */
+    public ServiceOffer attempts(int most) {
+        return with(next -> next.attempts = OptionalInt.of(JobLimits.requireAttempts(most)));
+    }
+
+    public OptionalInt attempts() {
+        return options.attempts;
+    }
+
+    /**
+     * Tries a failing job again for this long, unless its submitter has chosen the attempts. The time counts from the first failure since
+     * the job has stored a step, and not while the job sleeps or waits. With {@link #attempts(int)}, whichever ends first counts.
+     */
+    public ServiceOffer retryFor(Duration period) {
+        return with(next -> next.retryFor = Optional.of(QueueLimits.requirePeriod("retry-for", period)));
+    }
+
+    public Optional<Duration> retryFor() {
+        return options.retryFor;
+    }
+
+    /** Sets the delay after the first failed attempt of a job, unless its submitter has chosen one. Later delays double up to one hour. */
+    public ServiceOffer backoff(Duration first) {
+        return with(next -> next.backoff = Optional.of(QueueLimits.requirePeriod("backoff", first)));
+    }
+
+    public Optional<Duration> backoff() {
+        return options.backoff;
+    }
+
+    /** Limits each run of a job's handler, unless its submitter has chosen a limit. A longer run fails as {@code time-limit}. */
+    public ServiceOffer timeLimit(Duration limit) {
+        return with(next -> next.timeLimit = Optional.of(QueueLimits.requirePeriod("time-limit", limit)));
+    }
+
+    public Optional<Duration> timeLimit() {
+        return options.timeLimit;
     }
 
     /**
@@ -225,7 +289,7 @@ public final class ServiceOffer {
     }
 
     public int concurrency() {
-        return options.concurrency;
+        return options.concurrency.orElse(options.totalConcurrency.orElse(DEFAULT_CONCURRENCY));
     }
 
     /** Returns whether a member is served. */

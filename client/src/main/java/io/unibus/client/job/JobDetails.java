@@ -77,6 +77,14 @@ public interface JobDetails {
 
     Optional<UndoState> undo();
 
+    /**
+     * Returns the time of the last attempt at a failing job, if only its worker's {@code retryFor} bounds the attempts. {@link
+     * JobInfo#maxAttempts} then bounds only the losses of workers.
+     */
+    default Optional<Instant> retryUntil() {
+        return Optional.empty();
+    }
+
     JobPhase phase();
 
     int priority();

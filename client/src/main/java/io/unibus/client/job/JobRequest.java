@@ -2,6 +2,7 @@ package io.unibus.client.job;
 
 import io.unibus.client.call.CallPart;
 import io.unibus.client.call.CallRequest;
+import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
@@ -33,7 +34,6 @@ public final class JobRequest {
     public static final int MAX_BYTES = JobLimits.MAX_CONTENT_BYTES;
 
     private static final Duration DEFAULT_LEASE = Duration.ofSeconds(60);
-    private static final int DEFAULT_ATTEMPTS = 5;
     private static final int DEBOUNCES_IN_MAX_DELAY = 10;
 
     /** The values of a request. They change only before the request that holds them is made. */
@@ -50,6 +50,7 @@ public final class JobRequest {
         Optional<String> group = Optional.empty();
         Optional<Duration> timeLimit = Optional.empty();
         Optional<Duration> backoff = Optional.empty();
+        Optional<Duration> timeout = Optional.empty();
         Map<String, String> headers = Map.of();
         Optional<String> tenant = Optional.empty();
         Map<String, String> tags = Map.of();
@@ -79,6 +80,7 @@ public final class JobRequest {
         next.group = options.group;
         next.timeLimit = options.timeLimit;
         next.backoff = options.backoff;
+        next.timeout = options.timeout;
         next.headers = options.headers;
         next.inlineLimit = options.inlineLimit;
         next.tenant = options.tenant;
@@ -91,7 +93,7 @@ public final class JobRequest {
     }
 
     /**
-     * Returns a request with empty text, a lease of 60 s and 5 attempts.
+     * Returns a request with empty text and a lease of 60 s. The worker chooses its attempts, 5 by default.
      *
      * @param service 1 to 64 characters of {@code A-Z a-z 0-9 . _ - /}
      * @throws MalformedException when it has another form, as do the options when their value is out of range
@@ -153,7 +155,7 @@ public final class JobRequest {
         return with(next -> next.lease = JobLimits.requireLease(silence));
     }
 
-    /** Sets how often the job is tried, from 1 to 1,000. */
+    /** Sets how often the job is tried, from 1 to 1,000, whatever its worker would choose. */
     public JobRequest attempts(int most) {
         return with(next -> next.attempts = OptionalInt.of(JobLimits.requireAttempts(most)));
     }
@@ -244,6 +246,19 @@ public final class JobRequest {
         return with(next -> next.backoff = Optional.of(QueueLimits.requirePeriod("backoff", first)));
     }
 
+    /**
+     * Limits the time for which {@code submit} waits. It then throws {@code UnreachableException} if the job is not stored and never will
+     * be, or else {@code OutcomeUnknownException}. The shortest time-out in a list holds for all of {@code submitAll}. Children and
+     * schedules ignore it.
+     */
+    public JobRequest timeout(Duration limit) {
+        return with(next -> next.timeout = Optional.of(QueueLimits.requirePeriod("timeout", limit)));
+    }
+
+    public Optional<Duration> timeout() {
+        return options.timeout;
+    }
+
     /** Sets a header, such as {@code traceparent}, with the limits of {@link CallRequest#header}. */
     public JobRequest header(String name, String value) {
         Map<String, String> headers = new HashMap<>(options.headers);
@@ -285,7 +300,7 @@ public final class JobRequest {
     }
 
     public int attempts() {
-        return options.attempts.orElse(DEFAULT_ATTEMPTS);
+        return options.attempts.orElse(JobTerms.DEFAULT_ATTEMPTS);
     }
 
     /** Returns whether {@link #attempts(int)} was called. */

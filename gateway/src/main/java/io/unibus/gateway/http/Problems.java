@@ -39,7 +39,7 @@ final class Problems {
             case "messages-lost" -> 410;
             case "internal", "state-directory", "sealing", "local-file" ->
                 error.ran().isPresent() ? 502 : 500;
-            case "overloaded", "outbox-full", "unreachable", "closed", "too-slow" -> 503;
+            case "overloaded", "outbox-full", "unreachable", "not-sent", "closed", "too-slow" -> 503;
             case "outcome-unknown" -> 504;
             default -> CallStatuses.GATEWAY.of(error.code());
         };

@@ -89,7 +89,7 @@ final class FileOperations {
 
     /** Answers with work that stores jobs. An upload leaves this thread, which other requests share. */
     static void storeJobs(OpenRequest request, List<JobRequest> jobs, Supplier<JsonMap> work) {
-        Supplier<JsonMap> inOrder = () -> request.turn().write(jobs.size(), work);
+        Supplier<JsonMap> inOrder = () -> request.write(jobs.size(), work);
         if (jobs.stream().anyMatch(job -> job.content().size() > job.inlineLimit())) {
             request.turn().execute(request.gateway().threads(), () -> transfer(request, inOrder));
         } else {

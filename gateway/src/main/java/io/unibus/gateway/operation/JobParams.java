@@ -152,6 +152,17 @@ final class JobParams {
         offer = Params.count(params, "tenant_concurrency", Integer.MAX_VALUE)
                 .map(offer::tenantConcurrency)
                 .orElse(offer);
+        offer = Params.count(params, "attempts", Integer.MAX_VALUE)
+                .map(offer::attempts)
+                .orElse(offer);
+        offer = Params.duration(params, "retry_for_ms").map(offer::retryFor).orElse(offer);
+        offer = Params.duration(params, "backoff_ms").map(offer::backoff).orElse(offer);
+        offer = Params.duration(params, "time_limit_ms").map(offer::timeLimit).orElse(offer);
+        offer = Params.count(params, "total_concurrency", Integer.MAX_VALUE)
+                .map(offer::totalConcurrency)
+                .orElse(offer);
+        offer = offer.concurrency(
+                Math.min(offer.concurrency(), offer.totalConcurrency().orElse(Integer.MAX_VALUE)));
         offer = rate(params, "rate", offer::rateLimit).orElse(offer);
         return rate(params, "tenant_rate", offer::tenantRate).orElse(offer);
     }

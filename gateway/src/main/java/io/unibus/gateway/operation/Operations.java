@@ -57,8 +57,8 @@ public final class Operations {
             entry("serve", Kind.STREAM, Place.REGISTRY, CallOperations::serve),
             plain("present", CallOperations::present),
             entry("presence", Kind.STREAM, Place.WORKER, CallOperations::presence),
-            ordered("jobs.submit", JobOperations::groupsOf, JobOperations::submit),
-            ordered("jobs.submit_all", JobOperations::groupsOf, JobOperations::submitAll),
+            submission("jobs.submit", JobOperations::submit),
+            submission("jobs.submit_all", JobOperations::submitAll),
             plain("jobs.get", JobOperations::get),
             plain("jobs.list", JobOperations::list),
             entry("jobs.search", Kind.SHORT, Place.OWN_THREAD, SearchPager::page),
@@ -130,6 +130,12 @@ public final class Operations {
     private static Map.Entry<String, Operation> ordered(
             String name, Function<JsonMap, Set<?>> keys, BiConsumer<OpenRequest, JsonMap> code) {
         return Map.entry(name, new Operation(Kind.SHORT, Place.WRITER, code, (request, params) -> {}, keys));
+    }
+
+    private static Map.Entry<String, Operation> submission(String name, BiConsumer<OpenRequest, JsonMap> code) {
+        return Map.entry(
+                name,
+                new Operation(Kind.SHORT, Place.WRITER, code, JobOperations::limitTime, JobOperations::groupsOf));
     }
 
     /** Gives a method a thread of its own, since each handler may wait in it through a whole outage. */

@@ -27,6 +27,10 @@ public record ProgramOffer<T>(
                 && terms.rateLimit().equals(other.terms.rateLimit())
                 && terms.tenantConcurrency().equals(other.terms.tenantConcurrency())
                 && terms.tenantRate().equals(other.terms.tenantRate())
+                && terms.attempts().equals(other.terms.attempts())
+                && terms.retryFor().equals(other.terms.retryFor())
+                && terms.backoff().equals(other.terms.backoff())
+                && terms.timeLimit().equals(other.terms.timeLimit())
                 && terms.dropsOldResults() == other.terms.dropsOldResults()
                 && terms.inlineLimit() == other.terms.inlineLimit();
     }

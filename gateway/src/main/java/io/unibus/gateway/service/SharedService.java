@@ -3,6 +3,8 @@ package io.unibus.gateway.service;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.internal.relay.ChangingService;
+import io.unibus.client.internal.relay.SharingService;
+import io.unibus.client.internal.relay.SlotShare;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
@@ -49,6 +51,10 @@ final class SharedService<T> {
 
     @GuardedBy("this")
     private int capacity;
+
+    /** The shares that the client's service has. */
+    @GuardedBy("this")
+    private List<SlotShare> shares = List.of();
 
     /** The most jobs that a queue may still bring for slots that are gone. */
     @GuardedBy("this")
@@ -108,6 +114,18 @@ final class SharedService<T> {
                 last.displacement.run();
             }
             last = slot;
+        }
+
+        /** Returns whether the client has taken some work for this seat's slots. */
+        boolean isMeantFor(T work) {
+            if (!(work instanceof SlotShare.Holder job)) {
+                return true;
+            }
+            return hasTotal() ? job.share().owner().equals(offer.program()) : !job.share().hasTotal();
+        }
+
+        boolean hasTotal() {
+            return offer.terms().totalConcurrency().isPresent();
         }
 
         boolean mayResume() {
@@ -258,6 +276,32 @@ final class SharedService<T> {
             setCapacity(wanted);
             handle.setConcurrency(wanted);
         }
+        if (handle instanceof SharingService jobs) {
+            List<SlotShare> next = wantedShares();
+            if (!next.equals(shares)) {
+                shares = next;
+                jobs.setShares(next);
+            }
+        }
+    }
+
+    /** Returns a share for each program with a limit over all its services, and one for the others together. */
+    @GuardedBy("this")
+    private List<SlotShare> wantedShares() {
+        List<SlotShare> wanted = new ArrayList<>();
+        int others = 0;
+        for (Seat seat : seats) {
+            if (!seat.hasTotal()) {
+                others += capacityOf(seat);
+            } else if (seat.slots() > 0) {
+                int total = seat.offer.terms().totalConcurrency().orElseThrow();
+                wanted.add(new SlotShare(seat.offer.program(), seat.slots(), total));
+            }
+        }
+        if (emptiest(seat -> !seat.hasTotal()) != null) {
+            wanted.add(wanted.isEmpty() ? SlotShare.ALL : SlotShare.withoutTotal(others));
+        }
+        return wanted;
     }
 
     /** Gives the client's service the terms of an offer. One for jobs is closed for that, since those can wait. */
@@ -291,21 +335,27 @@ final class SharedService<T> {
             handle.close();
             handle = null;
             opened = null;
+            shares = List.of();
             seats.forEach(seat -> seat.uncounted.addAll(isQueued ? Set.of() : seat.running));
         }
     }
 
-    /** Adds the last handlers of a program that drains or is frozen, so that they take no slot from another program. */
     @GuardedBy("this")
     private int wantedCapacity() {
         int sum = 0;
         for (Seat seat : seats) {
-            boolean isReplaced = seat.isWithdrawn && isOfferedBy(seat.offer.program());
-            seat.uncounted.retainAll(seat.running);
-            int slots = seat.slots() == 0 && !isReplaced ? seat.running.size() : seat.slots();
-            sum += Math.max(0, slots - seat.uncounted.size());
+            sum += capacityOf(seat);
         }
         return Math.min(MAX_SLOTS, sum);
+    }
+
+    /** Counts the last handlers of a program that drains or is frozen, so that they take no slot from another program. */
+    @GuardedBy("this")
+    private int capacityOf(Seat seat) {
+        boolean isReplaced = seat.isWithdrawn && isOfferedBy(seat.offer.program());
+        seat.uncounted.retainAll(seat.running);
+        int slots = seat.slots() == 0 && !isReplaced ? seat.running.size() : seat.slots();
+        return Math.max(0, slots - seat.uncounted.size());
     }
 
     @GuardedBy("this")
@@ -340,7 +390,7 @@ final class SharedService<T> {
             Seat seat;
             ServiceSlot slot;
             synchronized (this) {
-                seat = awaitSeat(callerOf.apply(work)).orElse(null);
+                seat = awaitSeat(work).orElse(null);
                 if (seat == null) {
                     break;
                 }
@@ -358,9 +408,10 @@ final class SharedService<T> {
      * A full queue also brings a job beyond all slots on purpose, when all running ones wait for its space.
      */
     @GuardedBy("this")
-    private Optional<Seat> awaitSeat(Endpoint caller) {
-        Predicate<Seat> allows =
-                each -> each.offer.terms().allows(caller); // the work may have come under earlier terms
+    private Optional<Seat> awaitSeat(T work) {
+        Endpoint caller = callerOf.apply(work);
+        // The work may have come under earlier terms.
+        Predicate<Seat> allows = each -> each.offer.terms().allows(caller) && each.isMeantFor(work);
         Seat seat = emptiest(allows);
         try {
             while (seat != null && seat.free() <= 0 && !isQueued) {

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** A request from its arrival to its answer, or an incoming call or job. Thread-safe; it ends once, and later ends are ignored. */
 public final class OpenRequest {
@@ -76,6 +77,7 @@ public final class OpenRequest {
     private volatile boolean isGivenUp;
     private volatile boolean takesParts;
     private volatile WriteOrder.Turn turn = WriteOrder.ANY_TIME;
+    private volatile Optional<WriteTimeout> timeout = Optional.empty();
 
     /**
      * @param cleaner runs the actions of {@link #onEnd}
@@ -126,6 +128,18 @@ public final class OpenRequest {
 
     void setTurn(WriteOrder.Turn own) {
         turn = own;
+    }
+
+    /** Ends a submission after a time, as {@code not-sent} or {@code outcome-unknown}. */
+    public void limitWrites(Duration limit) {
+        WriteTimeout own = new WriteTimeout();
+        timeout = Optional.of(own);
+        own.start(limit, gateway().threads(), this::abort);
+    }
+
+    /** Makes the call that writes so many records, within the turn and the time-out of this request. */
+    public <T> T write(int records, Supplier<T> call) {
+        return turn.write(records, () -> timeout.isPresent() ? timeout.get().guard(call) : call.get());
     }
 
     public Owner session() {
@@ -248,7 +262,8 @@ public final class OpenRequest {
     }
 
     /** Ends with an error at once. */
-    public void abort(GatewayException error) {
+    public void abort(GatewayException reason) {
+        GatewayException error = timeout.map(own -> own.end(reason)).orElse(reason);
         end(Optional.of(error), () -> {
             switch (origin) {
                 case REQUEST -> session.outlet().error(id, error);

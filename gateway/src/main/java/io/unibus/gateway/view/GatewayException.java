@@ -146,6 +146,11 @@ public final class GatewayException extends RuntimeException {
         return new GatewayException(code, number, getMessage(), getCause(), details.with(name, value));
     }
 
+    /** Returns this error of a submission with a code that says whether its job may be stored. */
+    public GatewayException ofSubmission(boolean wasSent) {
+        return new GatewayException(wasSent ? "outcome-unknown" : "not-sent", number, getMessage(), getCause(), details);
+    }
+
     /** Returns its further fields. */
     public JsonMap details() {
         return details;

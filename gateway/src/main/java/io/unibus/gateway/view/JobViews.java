@@ -38,6 +38,7 @@ public final class JobViews {
                         .withOptional("cancelled_by", job.cancelledBy().map(Endpoint::nkey))
                         .withOptional("cancelled_by_name", job.cancelledByName().map(MemberName::value))
                         .withOptional("replaced_by", job.replacedBy())
+                        .withOptional("retry_until", job.retryUntil().map(Instant::toString))
                         .withOptional("undo", job.undo().map(JsonViews::word)))
                 .withAll(labels(job.tenant(), job.tags(), job.tick()))
                 .withAll(flow(job));
@@ -118,6 +119,7 @@ public final class JobViews {
                 .with("id", job.id())
                 .with("service", job.service())
                 .with("attempt", job.attempt())
+                .with("last_attempt", job.isLastAttempt())
                 .with("submitter", job.submitter().nkey())
                 .withOptional("submitter_name", job.submitterName().map(MemberName::value))
                 .with("headers", JsonViews.headers(job.headers()))

@@ -535,6 +535,7 @@ paths:
       - $ref: "#/components/parameters/if_busy"
       - $ref: "#/components/parameters/debounce_ms"
       - $ref: "#/components/parameters/max_delay_ms"
+      - $ref: "#/components/parameters/submit_timeout_ms"
       requestBody:
         $ref: "#/components/requestBodies/Content"
       responses:
@@ -644,6 +645,11 @@ paths:
       - $ref: "#/components/parameters/tenant_concurrency"
       - $ref: "#/components/parameters/tenant_rate_starts"
       - $ref: "#/components/parameters/tenant_rate_period_ms"
+      - $ref: "#/components/parameters/work_attempts"
+      - $ref: "#/components/parameters/retry_for_ms"
+      - $ref: "#/components/parameters/backoff_ms"
+      - $ref: "#/components/parameters/time_limit_ms"
+      - $ref: "#/components/parameters/total_concurrency"
       responses:
         "200":
           description: Events.
@@ -2016,6 +2022,13 @@ components:
         type: integer
         format: int64
       description: How long replacements may put off the first job; ten times `debounce_ms` by default.
+    submit_timeout_ms:
+      name: timeout_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: "After this time, it fails as `not-sent` or as `outcome-unknown`. 0 is none."
     phases:
       name: phases
       in: query
@@ -2176,6 +2189,27 @@ components:
         type: integer
         format: int64
       description: The period of `tenant_rate_starts`.
+    work_attempts:
+      name: attempts
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: "How often a job is tried, unless its submitter has chosen that."
+    retry_for_ms:
+      name: retry_for_ms
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: "How long a failing job is tried again, unless its submitter has chosen the attempts."
+    total_concurrency:
+      name: total_concurrency
+      in: query
+      schema:
+        type: integer
+        format: int64
+      description: The handlers that work at once in all services of this program in the queue that give it.
     force:
       name: force
       in: query
@@ -2457,6 +2491,7 @@ components:
         - busy
         - closed
         - no-worker
+        - not-sent
         - outbox-full
         - overloaded
         - too-slow
@@ -2956,6 +2991,10 @@ components:
         due_at:
           type: string
           format: date-time
+        retry_until:
+          type: string
+          format: date-time
+          description: "The time of the last attempt at a failing job, if only `retry_for_ms` bounds its attempts."
         ended_at:
           type: string
           format: date-time
@@ -3140,6 +3179,9 @@ components:
         attempt:
           type: integer
           format: int64
+        last_attempt:
+          type: boolean
+          description: Whether a failure of this run would end the job.
         submitter:
           type: string
         submitter_name:
@@ -3342,6 +3384,10 @@ components:
         due_at:
           type: string
           format: date-time
+        retry_until:
+          type: string
+          format: date-time
+          description: "The time of the last attempt at a failing job, if only `retry_for_ms` bounds its attempts."
         ended_at:
           type: string
           format: date-time
@@ -3725,6 +3771,10 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/JobRequest"
+        timeout_ms:
+          type: integer
+          format: int64
+          description: "After this time, it fails as `not-sent` or as `outcome-unknown`. 0 is none."
     NewMember:
       type: object
       required:

@@ -284,6 +284,27 @@ final class GatewayApiIT {
         JsonMap rest = alice.ask("jobs.search", search + ",'after':'" + page.requiredText("next") + "'");
         assertThat(rest).isEqualTo(Json.object().with("jobs", Json.array(List.of())));
         alice.ask("finish", "'stream':" + incoming.get("stream").orElseThrow());
+        useRetryPolicy(alice);
+    }
+
+    private static void useRetryPolicy(DescribedProgram alice) throws Exception {
+        String service = QUEUE + ",'service':'hook'";
+        String policy = ",'retry_for_ms':600000,'backoff_ms':1,'time_limit_ms':60000,'total_concurrency':2";
+        String job = QUEUE + "," + idOf(alice.ask("jobs.submit", service + ",'timeout_ms':60000"));
+        Json work = alice.open("work", service + policy);
+        for (int attempt = 1; attempt <= 6; attempt++) {
+            JsonMap incoming = alice.item(work);
+            assertThat(incoming.bool("last_attempt")).contains(false);
+            assertThat(alice.ask("jobs.get", job).text("retry_until").isPresent())
+                    .isEqualTo(attempt > 1);
+            String error = attempt < 6 ? ",'error':{'code':'down','message':'No answer.'}" : "";
+            alice.ask("finish", "'stream':" + incoming.get("stream").orElseThrow() + error);
+        }
+
+        alice.ask("jobs.submit_all", QUEUE + ",'timeout_ms':60000,'jobs':[{'service':'once'}]");
+        JsonMap only = alice.item(alice.open("work", QUEUE + ",'service':'once','attempts':1"));
+        assertThat(only.bool("last_attempt")).contains(true);
+        alice.ask("finish", "'stream':" + only.get("stream").orElseThrow());
     }
 
     private static void flush(DescribedProgram alice, Gateway gateway) throws Exception {

@@ -29,6 +29,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -318,6 +319,29 @@ final class SharedGatewayIT {
 
         assertThatThrownBy(reply::join).cause().hasFieldOrPropertyWithValue("code", "peer-lost");
         second.notification(handler, "cancelled");
+    }
+
+    @Test
+    void eachProgramKeepsItsOwnLimitOverAllItsServices() throws Exception {
+        String other = target.replace("'sum'", "'mail'");
+        room.jobs().submitAll(Collections.nCopies(5, JobRequest.to("sum")));
+        Json sums = first.open("work", target + ",'total_concurrency':1");
+        Json run = take(first, sums);
+        Json mails = first.open("work", other + ",'total_concurrency':1");
+        JobHandle mail = room.jobs().submit("mail", "");
+        Json ofSecond = second.open("work", target + ",'total_concurrency':2");
+        Json next = take(second, ofSecond);
+        take(second, ofSecond);
+        second.ask("finish", "'stream':" + next);
+        take(second, ofSecond);
+        assertThat(first.of(sums)).isEmpty();
+        assertThat(first.of(mails)).isEmpty();
+
+        first.ask("finish", "'stream':" + run);
+        first.ask("finish", "'stream':" + take(first, mails));
+        mail.await(HangLimit.DURATION);
+        take(first, sums);
+        assertThat(second.of(ofSecond)).isEmpty();
     }
 
     private static void freezeUntil(Consumer<Boolean> setFrozen, BooleanSupplier condition) {

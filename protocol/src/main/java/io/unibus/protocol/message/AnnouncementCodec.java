@@ -24,6 +24,9 @@ public final class AnnouncementCodec {
     /** More than an announcement takes without services, and than each service adds. */
     private static final int SHARE_BYTES = 1_024;
 
+    /** More than a service takes that has only its name and its capacity. */
+    private static final int FURTHER_BYTES = 80;
+
     private AnnouncementCodec() {}
 
     public static FrameMessage encode(Announcement announcement) {
@@ -39,17 +42,26 @@ public final class AnnouncementCodec {
     }
 
     private static FrameMessage encodeHere(Announcement.Here here) {
-        ByteBuffer fields =
-                ByteBuffer.allocate(SHARE_BYTES * (1 + here.services().size()));
+        int count = Math.min(here.services().size(), MessageLimits.MAX_SERVICES);
+        List<Announcement.Service> further =
+                here.services().subList(count, here.services().size());
+        ByteBuffer fields = ByteBuffer.allocate(SHARE_BYTES * (1 + count) + FURTHER_BYTES * further.size());
         putBytes(fields, here.key());
         putNumber(fields, here.intervalMillis());
         putByte(fields, here.leaves() ? 1 : 0);
-        putByte(fields, here.services().size());
-        for (Announcement.Service service : here.services()) {
+        putByte(fields, count);
+        for (Announcement.Service service : here.services().subList(0, count)) {
             putText(fields, service.name());
             putText(fields, service.description());
             putNumber(fields, service.capacity());
             putByte(fields, service.takesJobs() ? 1 : 0);
+        }
+        if (!further.isEmpty()) {
+            putNumber(fields, further.size());
+        }
+        for (Announcement.Service service : further) {
+            putText(fields, service.name());
+            putNumber(fields, service.capacity());
         }
         return FrameMessage.wrap(HERE, Arrays.copyOf(fields.array(), fields.position()));
     }
@@ -80,10 +92,20 @@ public final class AnnouncementCodec {
             services.add(new Announcement.Service(
                     getText(fields, "service"),
                     getText(fields, "description"),
-                    (int) Math.min(Integer.MAX_VALUE, MessageFields.getNumber(fields, "capacity", 1)),
+                    getCapacity(fields),
                     MessageFields.getFlag(fields, "kind of service")));
         }
+        if (count == MessageLimits.MAX_SERVICES && fields.hasRemaining()) {
+            long all = count + MessageFields.getNumber(fields, "number of further services", 0);
+            while (services.size() < Math.min(all, MessageLimits.MAX_ANNOUNCED_SERVICES)) {
+                services.add(new Announcement.Service(getText(fields, "service"), "", getCapacity(fields), true));
+            }
+        }
         return new Announcement.Here(key, interval, leaves, List.copyOf(services));
+    }
+
+    private static int getCapacity(ByteBuffer fields) {
+        return (int) Math.min(Integer.MAX_VALUE, MessageFields.getNumber(fields, "capacity", 1));
     }
 
     private static Announcement decodeWho(ByteBuffer fields) {

@@ -8,8 +8,10 @@ import java.util.Map;
 public final class MessageLimits {
     /** The maximum length of one {@code part}. */
     public static final int MAX_PART_BYTES = 128 * 1024;
-    /** The maximum number of services of one instance. */
+    /** The maximum number of services for calls of one instance. */
     public static final int MAX_SERVICES = 32;
+    /** The maximum number of services in an announcement. Those after the first 32 take jobs, and have no description. */
+    public static final int MAX_ANNOUNCED_SERVICES = 2_048;
     /** The maximum number of calls that a service handles at once. */
     public static final int MAX_CAPACITY = 1_024;
     /** The maximum length of the text of an error, in characters. */

@@ -77,21 +77,36 @@ public final class PresenceAnnouncer {
     /**
      * Adds a service.
      *
-     * @throws IllegalStateException when this client offers it already, or 32 others beside a hidden one
+     * @throws IllegalStateException when this client offers it already, or 32 others for calls beside a hidden one
      */
     public void add(Announcement.Service service) {
         if (services.stream().anyMatch(s -> s.name().equals(service.name()) && s.takesJobs() == service.takesJobs())) {
             throw new IllegalStateException("this client offers " + service.name() + " in room " + current.room()
                     + " already: close that first");
         }
-        boolean hasHidden = ServiceRights.isHidden(service) || services.stream().anyMatch(ServiceRights::isHidden);
-        if (services.size() >= MessageLimits.MAX_SERVICES + (hasHidden ? 1 : 0)) {
+        if (isOwnCalls(service)
+                && services.stream().filter(PresenceAnnouncer::isOwnCalls).count() >= MessageLimits.MAX_SERVICES) {
             throw new IllegalStateException(
-                    "a client offers at most " + MessageLimits.MAX_SERVICES + " services in a room");
+                    "a client offers at most " + MessageLimits.MAX_SERVICES + " services for calls in a room");
         }
         services.add(service);
         appear();
-        announce();
+        announceChange();
+    }
+
+    private static boolean isOwnCalls(Announcement.Service service) {
+        return !service.takesJobs() && !ServiceRights.isHidden(service);
+    }
+
+    /** Announces a change of the services. Those of a long list share an announcement, or a worker's start would send hundreds. */
+    private void announceChange() {
+        if (services.size() <= MessageLimits.MAX_SERVICES) {
+            announce();
+        } else {
+            roster.noteOwn(current, hereOf(current));
+            nextAt = Math.min(nextAt, clock.after(SHARE));
+            clock.wakeAt(nextAt);
+        }
     }
 
     /** Announces another capacity unless the service was removed, and returns the service as it is now. */
@@ -99,14 +114,14 @@ public final class PresenceAnnouncer {
         Announcement.Service resized =
                 new Announcement.Service(service.name(), service.description(), capacity, service.takesJobs());
         if (Collections.replaceAll(services, service, resized)) {
-            announce();
+            announceChange();
         }
         return resized;
     }
 
     public void remove(Announcement.Service service) {
         services.remove(service);
-        announce();
+        announceChange();
     }
 
     /** Says that this client takes no further call. It stays present while it has a hidden service. */
@@ -147,14 +162,21 @@ public final class PresenceAnnouncer {
         }
     }
 
-    /** Returns no more services than peers accept. One for jobs gives way to a hidden one, since a queue needs no announcement. */
+    /** Returns no more services than peers accept. Only the first 32 can be for calls, and a hidden one is the last of those. */
     private List<Announcement.Service> announced() {
-        Stream<Announcement.Service> offered = services.stream().filter(one -> !leaves || ServiceRights.isHidden(one));
-        if (services.size() > MessageLimits.MAX_SERVICES) {
-            offered = offered.sorted(Comparator.comparing(Announcement.Service::takesJobs)
-                    .thenComparing(one -> ServiceRights.isHidden(one)));
+        List<Announcement.Service> offered = services.stream()
+                .filter(one -> !leaves || ServiceRights.isHidden(one))
+                .toList();
+        if (offered.size() <= MessageLimits.MAX_SERVICES) {
+            return offered;
         }
-        return offered.limit(MessageLimits.MAX_SERVICES).toList();
+        Stream<Announcement.Service> forCalls = offered.stream()
+                .filter(one -> !one.takesJobs())
+                .sorted(Comparator.comparing(one -> ServiceRights.isHidden(one)))
+                .limit(MessageLimits.MAX_SERVICES);
+        return Stream.concat(forCalls, offered.stream().filter(Announcement.Service::takesJobs))
+                .limit(MessageLimits.MAX_ANNOUNCED_SERVICES)
+                .toList();
     }
 
     private boolean hasLeft() {

@@ -168,6 +168,9 @@ final class ObstacleRules {
             return obstacle(
                     Kind.BUSY, "a worker of " + name + " first runs another job, which may have caused a crash");
         }
+        if (mayFillTotals(name)) {
+            return obstacle(Kind.BUSY, subject + " run jobs of other services, which may fill their total concurrency");
+        }
         String untaken = subject + " have free slots, but have not taken the job: ";
         // A checkpoint has the starts that count for a rate limit, but not the limit.
         return allowing.isEmpty() && service.countsStartsAt(now)
@@ -202,6 +205,13 @@ final class ObstacleRules {
         Map<Endpoint, Integer> free = new HashMap<>(workers.slotsByMember(service));
         state.writers().forEach(writer -> free.merge(writer.id().sender(), -heldBy(writer, service), Integer::sum));
         return free.values().stream().anyMatch(slots -> slots > 0);
+    }
+
+    /** Returns whether each worker holds as many jobs of any service as it has slots for this one. Its total is at least that. */
+    private boolean mayFillTotals(String service) {
+        Map<Endpoint, Integer> free = new HashMap<>(workers.slotsByMember(service));
+        state.writers().forEach(writer -> free.merge(writer.id().sender(), -writer.held().size(), Integer::sum));
+        return free.values().stream().allMatch(slots -> slots <= 0);
     }
 
     private static int heldBy(LedgerWriter writer, String service) {

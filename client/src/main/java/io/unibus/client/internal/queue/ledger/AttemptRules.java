@@ -15,6 +15,9 @@ import java.util.function.Consumer;
 final class AttemptRules {
     private static final int FIRST_TOLERANCE = 1_024;
 
+    /** The errors that a job keeps while a period bounds its attempts, of which there may be very many. */
+    private static final int MAX_TIMED_FAILURES = 100;
+
     private final LedgerState state;
     private final WriterId writer;
     private final MemberRoles members;
@@ -48,11 +51,7 @@ final class AttemptRules {
             return RecordVerdict.IGNORED;
         }
         if (record instanceof QueueRecord.Step step) {
-            return step(
-                    job,
-                    new LedgerJob.Step(
-                            step.name(),
-                            new RecordRef(id, state.position, step.value().file())));
+            return step(job, step, id);
         }
         if (record instanceof QueueRecord.Progress progress) {
             return progress(job, progress.text());
@@ -85,8 +84,9 @@ final class AttemptRules {
             endUndo(job, undone.hasUndone());
         } else if (record instanceof QueueRecord.Fail fail) {
             job.tolerance = 0;
-            if (fail.addsAttempt() && !fail.isFinal() && !job.terms().team().hasChosenAttempts()) {
-                job.maxAttempts = Math.max(job.maxAttempts, job.attempts + 1);
+            job.retries = job.retries.failed(now);
+            if (job.retries.terms().isOnlyTimed() && !fail.isFinal()) {
+                job.maxAttempts++;
             }
             fail(job, fail.code(), fail.text(), fail.isFinal(), fail.due());
         } else if (record instanceof QueueRecord.Release release) {
@@ -100,7 +100,9 @@ final class AttemptRules {
         return RecordVerdict.APPLIED;
     }
 
-    private RecordVerdict step(LedgerJob job, LedgerJob.Step step) {
+    private RecordVerdict step(LedgerJob job, QueueRecord.Step record, BinaryId id) {
+        LedgerJob.Step step = new LedgerJob.Step(
+                record.name(), new RecordRef(id, state.position, record.value().file()));
         if (job.step(step.name()).isPresent() || job.steps.size() >= job.maxSteps()) {
             return RecordVerdict.IGNORED;
         }
@@ -110,6 +112,9 @@ final class AttemptRules {
         state.add(job, step, charge);
         job.hasStepped = true;
         job.acceptedAt = 0;
+        if (!record.value().isBookkeeping()) {
+            job.retries = job.retries.progressed();
+        }
         state.clearWait(job);
         return RecordVerdict.APPLIED;
     }
@@ -128,18 +133,24 @@ final class AttemptRules {
         job.tolerance = job.tolerance > 0 ? Math.max(1, (holder.notedSuspects + 1) / 2) : FIRST_TOLERANCE;
         if (!isBlamed) {
             job.maxAttempts++;
+            job.uncountedAttempts++;
+            job.retries = job.retries.spared();
         }
         fail(job, CallException.ABANDONED, "", false, 0);
     }
 
     private void fail(LedgerJob job, String code, String text, boolean isFinal, long due) {
         LedgerJob.Failure failure = new LedgerJob.Failure(job.attempts, now, code, text);
+        if (job.retries.terms().period() > 0 && job.failures.size() >= MAX_TIMED_FAILURES) {
+            state.space.add(-job.failures.remove(1).weight()); // the first one often tells the cause
+        }
         if (state.space.fits(QueueShares.FOR_NOTES, failure.weight())) {
             state.add(job, failure);
         }
         if (!isFinal && !job.hasNoAttemptLeft()) {
             requeue(job, due);
         } else {
+            job.maxAttempts = job.maxAttempts();
             failForGood(job, job.isUndoing() ? JobUndo.FAILED : code);
         }
     }
@@ -171,7 +182,7 @@ final class AttemptRules {
     /** Lets a job that no writer holds wait for a worker that undoes its steps, with attempts of their own. */
     private void beginUndo(LedgerJob job, String cause) {
         job.undo = new JobUndo(JobUndo.Stage.BEGUN, cause, job.attempts, job.maxAttempts);
-        job.maxAttempts = job.attempts + job.terms().attempts();
+        job.renewAttempts();
         job.isCancelling = false;
         state.clearWait(job);
         if (job.status == LedgerJob.Status.WAITING) {
@@ -208,6 +219,7 @@ final class AttemptRules {
     private void release(LedgerJob job, long due) {
         job.tolerance = 0;
         job.attempts--;
+        job.retries = job.retries.released(now);
         requeue(job, due);
         job.isAsleep = state.hasSecondRules;
     }
@@ -278,6 +290,7 @@ final class AttemptRules {
         job.code = code;
         job.ended = now;
         job.endPosition = state.position;
+        job.retries = JobRetries.NONE;
         job.isCancelling = false;
         ended.add(job);
         flows.report(job);

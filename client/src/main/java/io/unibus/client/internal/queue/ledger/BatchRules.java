@@ -163,7 +163,7 @@ final class BatchRules {
 
     private void retry(LedgerJob job) {
         job.waitFor(0);
-        job.maxAttempts = job.attempts + job.terms().attempts();
+        job.renewAttempts();
         job.tolerance = 0;
         job.ended = 0;
         job.code = "";

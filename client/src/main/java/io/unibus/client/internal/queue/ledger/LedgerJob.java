@@ -4,6 +4,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.RetryTerms;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
@@ -79,6 +80,11 @@ public final class LedgerJob {
 
     int attempts;
     int maxAttempts;
+
+    /** The attempts that use up none of its limit: those before a retry by hand or its undos, and losses without blame. */
+    int uncountedAttempts;
+
+    JobRetries retries = JobRetries.NONE;
     long token;
 
     /** The most suspects that its worker may hold with it, itself included; 0 if it is no suspect. */
@@ -176,8 +182,50 @@ public final class LedgerJob {
         return isOpen() && (undo.stage() == JobUndo.Stage.OWED || isUndoing());
     }
 
+    /** Gives it the attempts of its terms anew. The next take brings the worker's policy. */
+    void renewAttempts() {
+        uncountedAttempts = attempts;
+        maxAttempts = attempts + terms().attempts();
+        retries = JobRetries.NONE;
+    }
+
+    /** Counts an attempt under the policy of a take. A take without one leaves the last policy in force. */
+    void beginAttempt(RetryTerms ofTake, long now) {
+        attempts++;
+        RetryTerms policy = ofTake.equals(RetryTerms.NONE) ? retries.terms() : ofTake;
+        if (policy.equals(RetryTerms.NONE) || terms().hasOwnAttempts()) {
+            return;
+        }
+        if (policy.attempts() > 0) {
+            maxAttempts = Math.max(attempts, uncountedAttempts + policy.attempts());
+        } else if (!retries.terms().isOnlyTimed()) { // from now on, only lost workers use up attempts
+            maxAttempts = attempts - 1 + terms().attempts();
+        }
+        retries = retries.taken(policy, now);
+    }
+
+    /** Returns whether the loss of its worker could end it. */
     boolean hasNoAttemptLeft() {
-        return attempts >= maxAttempts;
+        return attempts >= maxAttempts || retries.isLate();
+    }
+
+    /** Returns whether a failure of the running attempt would end it. */
+    public boolean isLastAttempt() {
+        return retries.terms().isOnlyTimed() ? retries.isLate() : hasNoAttemptLeft();
+    }
+
+    /** Returns the attempts that have counted before the running one, since its submission, a retry by hand or the start of its undos. */
+    public int earlierAttempts() {
+        return Math.max(0, attempts - uncountedAttempts - 1);
+    }
+
+    /** Returns false if it has certainly never got its attempts anew. */
+    public boolean mayBeRetried() {
+        return uncountedAttempts > 0;
+    }
+
+    public JobRetries retries() {
+        return retries;
     }
 
     public boolean isOpen() {
@@ -305,7 +353,7 @@ public final class LedgerJob {
     }
 
     public int maxAttempts() {
-        return maxAttempts;
+        return retries.isLate() ? attempts : maxAttempts;
     }
 
     public long token() {

@@ -104,6 +104,16 @@ public final class LedgerService {
                 .sum();
     }
 
+    /** Returns whether takes see any job, also one that is not due yet. */
+    public boolean offersAny() {
+        for (SubmitterBacklog backlog : backlogs.values()) {
+            if (backlog.ready > 0 || !backlog.delayed.isEmpty() || !backlog.suspects.isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Removes a job that is about to end, which makes the next one of its group eligible. */
     void close(LedgerJob job) {
         withdraw(job);
@@ -169,7 +179,7 @@ public final class LedgerService {
             job.status = LedgerJob.Status.RUNNING;
             job.worker = Optional.of(writer.id());
             job.hasStepped = false;
-            job.attempts++;
+            job.beginAttempt(take.retries(), now);
             job.token++;
             writer.hold(job);
             taken.add(job.id());

@@ -198,6 +198,8 @@ final class StateDecoder {
         job.code = job.isOpen() ? in.text() : MessageLimits.requireCode(in.text());
         if (state.hasSecondRules) {
             marks(job);
+        } else {
+            job.uncountedAttempts = Math.max(0, job.maxAttempts - job.terms().attempts());
         }
         state.add(job, chargeOf(source.record()));
         if (job.status == LedgerJob.Status.RUNNING) {
@@ -223,6 +225,8 @@ final class StateDecoder {
         job.isAsleep = in.flag();
         job.cancelledBy = in.optional(() -> shared(endpoints, in::endpoint));
         job.acceptedAt = in.number();
+        job.uncountedAttempts = in.count();
+        job.retries = in.optional(() -> JobRetries.read(in)).orElse(JobRetries.NONE);
         job.undo = JobUndo.at(StateEncoder.UNDO_CODES.get(in.count(StateEncoder.UNDO_CODES.size() - 1)));
         if (job.undo.hasBegun()) {
             String cause = in.text();

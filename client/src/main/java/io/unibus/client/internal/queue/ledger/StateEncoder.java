@@ -6,6 +6,7 @@ import io.unibus.protocol.Endpoint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Encodes the state of a ledger. Equal states have equal bytes. */
@@ -164,6 +165,8 @@ final class StateEncoder {
                 .flag(job.isAsleep)
                 .optional(job.cancelledBy, member -> shared(endpoints, member, out::endpoint))
                 .number(job.acceptedAt)
+                .number(job.uncountedAttempts)
+                .optional(Optional.of(job.retries).filter(any -> !any.equals(JobRetries.NONE)), any -> any.write(out))
                 .number(UNDO_CODES.indexOf(job.undo.stage()));
         if (job.undo.hasBegun()) {
             out.text(job.undo.cause()).number(job.undo.attempts()).number(job.undo.maxAttempts());

@@ -16,13 +16,11 @@ import java.util.Optional;
 
 /** Converts between a program's requests and the records of jobs. */
 public final class JobRequests {
-    private static final Duration DEFAULT_BACKOFF = Duration.ofSeconds(1);
-
     private JobRequests() {}
 
-    /** Returns the terms of a request, without the mark that it has chosen its attempts. */
+    /** Returns the terms of a request, without the marks that it has chosen its attempts or its backoff. */
     public static JobTerms termsOf(JobRequest request) {
-        return termsOf(request, /* marksAttempts= */ false);
+        return termsOf(request, /* marksChoices= */ false);
     }
 
     /**
@@ -36,7 +34,7 @@ public final class JobRequests {
         }
     }
 
-    private static JobTerms termsOf(JobRequest request, boolean marksAttempts) {
+    private static JobTerms termsOf(JobRequest request, boolean marksChoices) {
         return new JobTerms(
                 request.service(),
                 request.lease().toMillis(),
@@ -49,7 +47,8 @@ public final class JobRequests {
                         request.tags(),
                         BusyRule.valueOf(request.ifBusy().name()),
                         request.maxDelay().orElse(Duration.ZERO).toMillis(),
-                        marksAttempts && request.hasChosenAttempts()));
+                        marksChoices && request.hasChosenAttempts(),
+                        marksChoices && request.backoff().isPresent()));
     }
 
     public static QueueRecord.Submit toRecord(QueueHost host, JobRequest request, QueueContent content, Instant now) {
@@ -63,7 +62,7 @@ public final class JobRequests {
                 termsOf(request, host.hasSecondRules()),
                 due,
                 request.timeLimit().orElse(Duration.ZERO).toMillis(),
-                request.backoff().orElse(DEFAULT_BACKOFF).toMillis(),
+                request.backoff().map(Duration::toMillis).orElse(QueueRecord.Submit.DEFAULT_BACKOFF),
                 request.headers(),
                 content);
     }
@@ -92,15 +91,14 @@ public final class JobRequests {
                 .content(QueueFiles.contentOf(record.content(), files, BoundedWaits.TIMEOUT))
                 .lease(Duration.ofMillis(terms.leaseMillis()))
                 .ifBusy(IfBusy.valueOf(team.ifBusy().name()))
-                .priority(terms.priority())
-                .backoff(Duration.ofMillis(record.backoff()));
+                .priority(terms.priority());
+        request = record.hasOwnBackoff() ? request.backoff(Duration.ofMillis(record.backoff())) : request;
         request = record.content().file().isEmpty() ? request : request.inlineLimit(0);
         request = terms.key().isEmpty() ? request : request.key(terms.key());
         request = terms.group().isEmpty() ? request : request.group(terms.group());
         request = record.due() == 0 ? request : request.at(Instant.ofEpochMilli(record.due()));
         request = record.timeLimit() == 0 ? request : request.timeLimit(Duration.ofMillis(record.timeLimit()));
-        boolean hasOwnAttempts = team.hasChosenAttempts() || terms.attempts() != request.attempts();
-        request = hasOwnAttempts ? request.attempts(terms.attempts()) : request;
+        request = terms.hasOwnAttempts() ? request.attempts(terms.attempts()) : request;
         request = team.tenant().isEmpty() ? request : request.tenant(team.tenant());
         request = team.maxDelay() == 0 ? request : request.maxDelay(Duration.ofMillis(team.maxDelay()));
         for (Map.Entry<String, String> tag : team.tags().entrySet()) {

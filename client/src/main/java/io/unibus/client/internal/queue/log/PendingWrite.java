@@ -6,6 +6,7 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.client.internal.queue.record.RecordNote;
+import io.unibus.client.internal.relay.WriteGate;
 import io.unibus.protocol.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,9 @@ public final class PendingWrite {
     boolean isStep;
     boolean submits;
     boolean isSent;
+
+    /** The gate of a submission with a time-out. */
+    Optional<WriteGate> gate = Optional.empty();
 
     public static PendingWrite of(QueueRecord record) {
         PendingWrite write = new PendingWrite();

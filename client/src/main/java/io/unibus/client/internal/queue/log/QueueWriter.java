@@ -14,6 +14,7 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.internal.relay.WriteGate;
 import io.unibus.client.internal.relay.WriteWatch;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.RetryBackoff;
@@ -188,6 +189,7 @@ public final class QueueWriter implements LedgerObserver {
      * @throws OutcomeUnknownException when they may yet count
      */
     public List<PendingWrite.Effect> writeAndAwait(PendingWrite write) {
+        write.gate = WriteGate.current();
         write(write);
         WriteWatch.queued(write.records.size());
         try {
@@ -296,6 +298,9 @@ public final class QueueWriter implements LedgerObserver {
         int bytes = 0;
         int records = 0;
         for (PendingWrite next = waiting.peek(); next != null; next = waiting.peek()) {
+            if (next.gate.filter(WriteGate::isOpen).isPresent() && !live.isListening()) {
+                break; // a batch cannot be taken back, so its time-out could only say that the outcome is unknown
+            }
             limit = next.pins ? Math.min(limit, sharedBytesOf(next)) : limit;
             limit = next.lasts ? Math.min(limit, LASTING_BYTES) : limit;
             if (records > 0
@@ -303,6 +308,11 @@ public final class QueueWriter implements LedgerObserver {
                             || records + next.records.size() > QueueBatch.MAX_RECORDS
                             || next.isDelayed != writes.get(0).isDelayed)) {
                 break;
+            }
+            if (!next.gate.map(WriteGate::pass).orElse(true)) {
+                ClientException late = next.gate.orElseThrow().expire();
+                waiting.remove().effects().completeExceptionally(late);
+                continue;
             }
             bytes += next.size();
             records += next.records.size();

@@ -29,4 +29,13 @@ public record QueueContent(MessageType type, byte[] bytes, Optional<BinaryId> fi
     void write(BinaryOutput out) {
         out.text(type.value()).bytes(bytes).optional(file, out::id);
     }
+
+    /** Returns whether a worker has stored it for itself, as it does for a sleep, so that it is no value of a handler. */
+    public boolean isBookkeeping() {
+        return isBookkeeping(type);
+    }
+
+    public static boolean isBookkeeping(MessageType type) {
+        return type.value().startsWith("unibus/");
+    }
 }

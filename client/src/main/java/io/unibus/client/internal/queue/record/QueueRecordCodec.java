@@ -22,7 +22,7 @@ public final class QueueRecordCodec {
         } else if (record instanceof QueueRecord.Done done) {
             done.result().write(begin(out, 3, done));
         } else if (record instanceof QueueRecord.Fail fail) {
-            begin(out, fail.addsAttempt() ? 21 : 4, fail)
+            begin(out, 4, fail)
                     .text(fail.code())
                     .text(fail.text())
                     .flag(fail.isFinal())
@@ -100,7 +100,12 @@ public final class QueueRecordCodec {
     private static void writeTake(BinaryOutput out, QueueRecord.Take take) {
         if (take.needsSecondRules()) {
             StartLimit rate = take.tenants().rate();
-            out.number(20).number(take.tenants().places()).number(rate.starts()).number(rate.period());
+            if (take.retries().equals(RetryTerms.NONE)) {
+                out.number(20);
+            } else {
+                take.retries().write(out.number(21));
+            }
+            out.number(take.tenants().places()).number(rate.starts()).number(rate.period());
         } else {
             out.number(2);
         }
@@ -128,9 +133,9 @@ public final class QueueRecordCodec {
     public static QueueRecord read(BinaryInput in) {
         return switch (in.count()) {
             case 1 -> readJob(in);
-            case 2 -> readTake(TenantLimits.NONE, in);
+            case 2 -> readTake(RetryTerms.NONE, TenantLimits.NONE, in);
             case 3 -> new QueueRecord.Done(in.id(), in.number(), QueueContent.read(in));
-            case 4 -> readFail(in, /* addsAttempt= */ false);
+            case 4 -> new QueueRecord.Fail(in.id(), in.number(), in.text(), in.text(), in.flag(), in.time());
             case 5 -> new QueueRecord.Release(in.id(), in.number(), in.time());
             case 6 -> new QueueRecord.Evict(in.id(), in.number(), in.number());
             case 7 -> new QueueRecord.Step(in.id(), in.number(), in.text(), QueueContent.read(in));
@@ -149,8 +154,8 @@ public final class QueueRecordCodec {
                         in.id(), in.number(), in.time(), in.count(QueueRecord.Wait.MAX_THRESHOLD), in.text());
             case 19 ->
                 new QueueRecord.Value(in.text(), in.optional(in::number), in.optional(() -> QueueContent.read(in)));
-            case 20 -> readTake(readTenantLimits(in), in);
-            case 21 -> readFail(in, /* addsAttempt= */ true);
+            case 20 -> readTake(RetryTerms.NONE, notEmpty(readTenantLimits(in), TenantLimits.NONE), in);
+            case 21 -> readTake(notEmpty(RetryTerms.read(in), RetryTerms.NONE), readTenantLimits(in), in);
             case 22 -> new QueueRecord.RunNow(in.id());
             case 23 -> new QueueRecord.Pause(in.text(), in.flag());
             case 24 -> new QueueRecord.AcceptPath(in.id());
@@ -177,27 +182,26 @@ public final class QueueRecordCodec {
     }
 
     private static TenantLimits readTenantLimits(BinaryInput in) {
-        TenantLimits limits = new TenantLimits(in.count(), new StartLimit(in.count(QueueLimits.MAX_RATE), in.number()));
-        if (limits.equals(
-                TenantLimits
-                        .NONE)) { // it would count under the first rules, whose readers have always skipped this form
-            throw BinaryInput.malformed("its limits of tenants are empty");
-        }
-        return limits;
+        return new TenantLimits(in.count(), new StartLimit(in.count(QueueLimits.MAX_RATE), in.number()));
     }
 
-    private static QueueRecord.Take readTake(TenantLimits tenants, BinaryInput in) {
+    /** Refuses a take that would count under the first rules, whose readers have always skipped its type. */
+    private static <T> T notEmpty(T terms, T empty) {
+        if (terms.equals(empty)) {
+            throw BinaryInput.malformed("the terms of its type are empty");
+        }
+        return terms;
+    }
+
+    private static QueueRecord.Take readTake(RetryTerms retries, TenantLimits tenants, BinaryInput in) {
         return new QueueRecord.Take(
                 in.text(),
                 in.count(),
                 Set.copyOf(in.list(in::endpoint)),
                 in.count(QueueLimits.MAX_RATE),
                 in.number(),
-                tenants);
-    }
-
-    private static QueueRecord.Fail readFail(BinaryInput in, boolean addsAttempt) {
-        return new QueueRecord.Fail(in.id(), in.number(), in.text(), in.text(), in.flag(), in.time(), addsAttempt);
+                tenants,
+                retries);
     }
 
     private static QueueRecord.Submit readJob(BinaryInput in) {

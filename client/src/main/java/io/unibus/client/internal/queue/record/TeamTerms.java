@@ -15,11 +15,17 @@ import java.util.TreeMap;
  * @param tenant empty for none
  * @param tags sorted by name
  * @param maxDelay the milliseconds for which replacements may put off the first job of a burst; 0 for no bound
- * @param hasChosenAttempts whether the submitter has set the attempts, so that no worker may add any
+ * @param hasChosenAttempts whether the submitter has set the attempts, which then win over the worker's
+ * @param hasChosenBackoff the same for the backoff
  */
 public record TeamTerms(
-        String tenant, Map<String, String> tags, BusyRule ifBusy, long maxDelay, boolean hasChosenAttempts) {
-    public static final TeamTerms NONE = new TeamTerms("", Map.of(), BusyRule.WAIT, 0, false);
+        String tenant,
+        Map<String, String> tags,
+        BusyRule ifBusy,
+        long maxDelay,
+        boolean hasChosenAttempts,
+        boolean hasChosenBackoff) {
+    public static final TeamTerms NONE = new TeamTerms("", Map.of(), BusyRule.WAIT, 0, false, false);
 
     private static final List<BusyRule> IF_BUSY_CODES = List.of(BusyRule.values());
 
@@ -33,7 +39,12 @@ public record TeamTerms(
 
     static TeamTerms read(BinaryInput in) {
         TeamTerms terms = new TeamTerms(
-                in.text(), readTags(in), IF_BUSY_CODES.get(in.count(IF_BUSY_CODES.size() - 1)), in.number(), in.flag());
+                in.text(),
+                readTags(in),
+                IF_BUSY_CODES.get(in.count(IF_BUSY_CODES.size() - 1)),
+                in.number(),
+                in.flag(),
+                in.flag());
         if (terms.equals(NONE)) { // it would count under the first rules, whose readers have always skipped this form
             throw BinaryInput.malformed("its further terms are empty");
         }
@@ -55,7 +66,8 @@ public record TeamTerms(
                 .list(tags.entrySet(), tag -> out.text(tag.getKey()).text(tag.getValue()))
                 .number(IF_BUSY_CODES.indexOf(ifBusy))
                 .number(maxDelay)
-                .flag(hasChosenAttempts);
+                .flag(hasChosenAttempts)
+                .flag(hasChosenBackoff);
     }
 
     /** Returns what these terms add to the weight of a job or a schedule. */

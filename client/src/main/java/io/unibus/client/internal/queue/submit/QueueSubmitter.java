@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.submit;
 
+import io.unibus.client.ClientClosedException;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.UnreachableException;
@@ -18,17 +19,25 @@ import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.upkeep.QueueIdling;
 import io.unibus.client.internal.queue.view.QueueRefusals;
+import io.unibus.client.internal.relay.WriteGate;
 import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Writes new jobs into a queue. Thread-safe. */
 public final class QueueSubmitter {
@@ -49,7 +58,40 @@ public final class QueueSubmitter {
     }
 
     public JobHandle submit(JobRequest request) {
-        return store(prepareKeys(List.of(request)).get(0));
+        return within(request.timeout(), () -> store(prepareKeys(List.of(request)).get(0)), late -> late);
+    }
+
+    /** Makes a submission with a time-out on another thread, so that this bounds each of its waits. */
+    private <T> T within(
+            Optional<Duration> timeout, Supplier<T> submission, Function<ClientException, RuntimeException> whenLate) {
+        if (timeout.isEmpty()) {
+            return submission.get();
+        }
+        live.requireOpen();
+        WriteGate gate = new WriteGate();
+        CompletableFuture<T> outcome = new CompletableFuture<>();
+        FutureTask<Boolean> task = new FutureTask<>(() -> {
+            try {
+                return outcome.complete(gate.guard(submission));
+            } catch (RuntimeException | Error e) {
+                return outcome.completeExceptionally(e);
+            }
+        });
+        ClientRuntime runtime = log.host().runtime();
+        runtime.executor(ClientRuntime.Work.CALLS).execute(task);
+        ClientException late;
+        try {
+            late = runtime.await(outcome, timeout.get()) ? null : gate.expire();
+        } catch (ClientClosedException interrupted) {
+            late = gate.close()
+                    ? new OutcomeUnknownException("the submission was interrupted after it was sent", interrupted)
+                    : interrupted;
+        }
+        if (late == null) {
+            return BoundedWaits.valueOf(outcome);
+        }
+        task.cancel(true);
+        throw whenLate.apply(late);
     }
 
     /** Returns the requests with their final keys, once cancelled jobs have had the time to release those. */
@@ -105,6 +147,12 @@ public final class QueueSubmitter {
 
     public List<JobHandle> submitAll(List<JobRequest> requests) {
         List<JobRequest> given = List.copyOf(requests);
+        Optional<Duration> timeout =
+                given.stream().flatMap(request -> request.timeout().stream()).min(Comparator.naturalOrder());
+        return within(timeout, () -> storeAll(given), late -> new BulkSubmitException(List.of(), late));
+    }
+
+    private List<JobHandle> storeAll(List<JobRequest> given) {
         given.forEach(request -> JobRequests.requireSupported(log.host(), request));
         // Only its headers can make a job too large, which must show before the first is stored.
         given.stream()

@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.flow.ChildSummary;
 import io.unibus.client.internal.queue.flow.SignalLabel;
+import io.unibus.client.internal.queue.ledger.JobRetries;
 import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -65,7 +66,8 @@ public final class QueueViews {
             Optional<Endpoint> cancelledBy,
             Optional<MemberName> cancelledByName,
             Optional<String> replacedBy,
-            Optional<JobDetails.UndoState> undo)
+            Optional<JobDetails.UndoState> undo,
+            Optional<Instant> retryUntil)
             implements JobDetails {}
 
     private record Schedule(
@@ -193,7 +195,14 @@ public final class QueueViews {
                 job.cancelledBy(),
                 job.cancelledBy().flatMap(members::nameOf),
                 job.successor().map(BinaryId::toString),
-                undoOf(job));
+                undoOf(job),
+                retryUntil(job.retries()));
+    }
+
+    private static Optional<Instant> retryUntil(JobRetries retries) {
+        return timeIf(
+                retries.terms().isOnlyTimed() && retries.until().isPresent(),
+                retries.until().orElse(0));
     }
 
     public List<JobDetails.AttemptError> errorsOf(LedgerJob job) {

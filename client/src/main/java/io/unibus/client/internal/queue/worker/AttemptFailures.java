@@ -3,12 +3,14 @@ package io.unibus.client.internal.queue.worker;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.RetryTerms;
 import io.unibus.client.internal.run.JsonValues;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.protocol.MalformedException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Makes the record with which one attempt fails, and decides when its job is tried again. Guarded by the ledger's monitor. */
 final class AttemptFailures {
@@ -21,13 +23,16 @@ final class AttemptFailures {
     /** The failed attempts since the job was submitted or retried by hand. */
     private final int earlier;
 
-    private long backoff = 1_000;
+    private final Supplier<Optional<LedgerJob>> held;
+    private long backoff = QueueRecord.Submit.DEFAULT_BACKOFF;
 
-    AttemptFailures(ClientRuntime runtime, LedgerJob job) {
+    /** @param held returns the job in the present ledger, if this attempt holds it */
+    AttemptFailures(ClientRuntime runtime, LedgerJob job, Supplier<Optional<LedgerJob>> held) {
+        this.held = held;
         this.runtime = runtime;
         this.job = job;
         this.token = job.token();
-        this.earlier = Math.max(0, job.terms().attempts() - (job.maxAttempts() - job.attempts()) - 1);
+        this.earlier = job.earlierAttempts();
     }
 
     void setBackoff(long millis) {
@@ -52,13 +57,24 @@ final class AttemptFailures {
         return wouldRecur ? failure(threw.code(), threw.text(), Optional.empty()) : retried(threw.code(), threw.text());
     }
 
+    /** Returns the next delay, which ends with the period of the retries at the latest. */
     private Duration nextBackoff() {
         double doubled = Math.min(backoff * Math.pow(2, earlier), (double) Math.max(backoff, LONGEST_BACKOFF));
-        return Duration.ofMillis((long) (doubled * (0.75 + runtime.jitter() / 2)));
+        long delay = (long) (doubled * (0.75 + runtime.jitter() / 2));
+        long until = held.get().orElse(job).retries().until().orElse(Long.MAX_VALUE);
+        return Duration.ofMillis(Math.min(delay, Math.max(0, until - runtime.millis())));
     }
 
-    private QueueRecord failure(String code, String text, Optional<Duration> delay) {
+    private QueueRecord failure(String code, String text, Optional<Duration> wanted) {
+        Optional<Duration> delay = isLastByPolicy() ? Optional.empty() : wanted;
         long due = delay.map(wait -> runtime.millis() + wait.toMillis()).orElse(0L);
         return new QueueRecord.Fail(job.id(), token, code, text, delay.isEmpty(), due);
+    }
+
+    /** Returns whether the worker's policy ends the job now. The record says so for a salvage, which cannot tell that from a broken log. */
+    private boolean isLastByPolicy() {
+        return held.get()
+                .filter(now -> now.isLastAttempt() && !now.retries().terms().equals(RetryTerms.NONE))
+                .isPresent();
     }
 }

@@ -33,7 +33,7 @@ final class AttemptReport {
             return Outcome.DONE;
         }
         if (end instanceof QueueRecord.Fail fail) {
-            return fail.isFinal() || job.attempts() >= job.maxAttempts() ? Outcome.FAILED : Outcome.RETRIED;
+            return fail.isFinal() || job.isLastAttempt() ? Outcome.FAILED : Outcome.RETRIED;
         }
         if (end instanceof QueueRecord.Evict) {
             return Outcome.RETRIED;

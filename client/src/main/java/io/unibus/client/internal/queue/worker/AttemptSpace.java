@@ -56,6 +56,13 @@ final class AttemptSpace {
         }
     }
 
+    /** Returns whether anything of the attempt waits for space. */
+    boolean isWaiting() {
+        synchronized (live) {
+            return waits > 0;
+        }
+    }
+
     void beginWait(String what) {
         synchronized (live) {
             waits++;

@@ -5,6 +5,7 @@ import io.unibus.client.internal.queue.ledger.JobUndo;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.run.RunEvent;
 import io.unibus.client.internal.run.StepNames;
@@ -121,7 +122,7 @@ final class AttemptUndos {
     void beforeWrite(String step, MessageType type) {
         if (attempt.undoableSteps.contains(step)) {
             note(step);
-        } else if (attempt.isUndoing && isOwn(type) && !step.contains(JobDecisions.OWN_STEP)) {
+        } else if (attempt.isUndoing && QueueContent.isBookkeeping(type) && !step.contains(JobDecisions.OWN_STEP)) {
             throw endless();
         }
     }
@@ -129,16 +130,12 @@ final class AttemptUndos {
     /** Takes a step that is stored. While a cancel waits for other steps, its branch goes no further. */
     void afterWrite(String step, MessageType type) {
         if (!attempt.undoableSteps.isEmpty()
-                && !isOwn(type)
+                && !QueueContent.isBookkeeping(type)
                 && !StepNames.isOfInnerCounts(step)
                 && decisions.enclosed.lineOf(step).stream().noneMatch(attempt.undoableSteps::contains)
                 && StepNames.failedStepOf(step).isEmpty()) {
             standStill();
         }
-    }
-
-    private static boolean isOwn(MessageType type) {
-        return type.value().startsWith("unibus/");
     }
 
     /** Keeps the replay of a job that is undoing from spawning a child that a retry has dropped. */

@@ -75,16 +75,12 @@ final class JobDecisions {
 
     /** Returns the final failures, at least those in which the ledger may differ. */
     JoinFailures finalFailures() {
-        return waits.query(JobDecisions::mayBeRetried) ? allFinalFailures() : stored;
+        return waits.query(LedgerJob::mayBeRetried) ? allFinalFailures() : stored;
     }
 
     JoinFailures allFinalFailures() {
         load();
         return stored;
-    }
-
-    private static boolean mayBeRetried(LedgerJob job) {
-        return job.maxAttempts() > job.terms().attempts();
     }
 
     private void load() {
@@ -320,7 +316,7 @@ final class JobDecisions {
     /** Fails this job as before, if a retry has reopened it although its failure, or that of an ancestor, is final. */
     void requireNotDecided() {
         List<LedgerJob> line =
-                waits.query(job -> mayBeRetried(job) ? log.live().state().lineOf(job) : List.of());
+                waits.query(job -> job.mayBeRetried() ? log.live().state().lineOf(job) : List.of());
         for (int i = 1; i < line.size(); i++) {
             if (isFinal(line.get(i - 1), line.get(i))) {
                 throw waits.query(JobDecisions::lastFailureOf)

@@ -12,6 +12,7 @@ import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.relay.SettlingJob;
+import io.unibus.client.internal.relay.SlotShare;
 import io.unibus.client.internal.run.LargeSteps;
 import io.unibus.client.internal.run.RunHost;
 import io.unibus.client.internal.run.RunSteps;
@@ -44,7 +45,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** An attempt as its handler sees it. Thread-safe. */
 final class QueuedJob
-        implements IncomingJob, RunHost.Provider, RunSteps.Provider, SettlingJob, LargeSteps, StepRecords {
+        implements IncomingJob,
+                RunHost.Provider,
+                RunSteps.Provider,
+                SettlingJob,
+                SlotShare.Holder,
+                LargeSteps,
+                StepRecords {
     private final QueueLog log;
     private final WorkerStores stores;
     private final QueueAttempt attempt;
@@ -189,6 +196,16 @@ final class QueuedJob
     @Override
     public int attempt() {
         return attempt.number;
+    }
+
+    @Override
+    public boolean isLastAttempt() {
+        return attempt.isLast();
+    }
+
+    @Override
+    public SlotShare share() {
+        return attempt.share;
     }
 
     @Override
@@ -390,7 +407,7 @@ final class QueuedJob
     }
 
     private void noteStep(MessageType type) {
-        if (!type.value().startsWith("unibus/")) {
+        if (!QueueContent.isBookkeeping(type)) {
             attempt.stepped();
         }
     }
@@ -411,7 +428,7 @@ final class QueuedJob
             return wait.call();
         } finally {
             attempt.space.resumeLimit();
-            if (record.timeLimit() > 0) {
+            if (attempt.hasTimeLimit()) {
                 log.live().wake();
             }
         }

@@ -104,12 +104,11 @@ final class SignalTimeOuts {
 
     /** Returns whether more handlers have failed since an attempt than the job has used attempts. Only a retry gives those back. */
     private static boolean isRetriedSince(LedgerJob job, int attempt) {
-        int used = job.terms().attempts() - (job.maxAttempts() - job.attempts()) - 1;
         long failed = job.failures().stream()
                 .filter(failure ->
                         failure.attempt() >= attempt && !failure.code().equals(CallException.ABANDONED))
                 .count();
-        return failed > Math.max(0, used);
+        return failed > job.earlierAttempts();
     }
 
     private QueueRecord.Step read(RecordRef record) {

@@ -85,9 +85,7 @@ final class UnreadJobs {
     private boolean isSpared(QueueAttempt attempt) {
         synchronized (live) {
             return unreadHere.containsKey(attempt.job.id())
-                    || attempt.held()
-                            .filter(job -> job.attempts() >= job.maxAttempts())
-                            .isPresent();
+                    || attempt.isLast();
         }
     }
 

@@ -8,6 +8,7 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.RetryTerms;
 import io.unibus.client.internal.queue.record.StartLimit;
 import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.queue.record.TenantLimits;
@@ -75,7 +76,10 @@ final class RandomBatches {
                         oneIn(4) ? Set.of(oneOf(WRITERS).sender()) : Set.of(),
                         random.nextInt(4),
                         oneOf(List.of(1_000, 5_000, 600_000)),
-                        hasSecondRules() && oneIn(2) ? tenantLimits() : TenantLimits.NONE);
+                        hasSecondRules() && oneIn(2) ? tenantLimits() : TenantLimits.NONE,
+                        hasSecondRules()
+                                ? new RetryTerms(random.nextInt(3), oneOf(List.of(0, 1, 5_000)))
+                                : RetryTerms.NONE);
             case 3, 4, 5 -> ofAttempt(oneOf(held.isEmpty() ? jobs : held));
             case 6, 7, 8 -> ofAnybody(oneOf(jobs));
             default -> oneIn(10) ? new QueueRecord.Sweep() : ofSchedule(oneOf(NAMES));
@@ -99,7 +103,7 @@ final class RandomBatches {
             case 1 -> new QueueRecord.AcceptPath(job.id());
             case 2 -> new QueueRecord.ForceCancel(job.id());
             case 3 -> new QueueRecord.Pause(oneOf(SERVICES), oneIn(5));
-            case 4 -> new QueueRecord.Fail(job.id(), job.token(), "failed", "", false, due(), true);
+            case 4 -> new QueueRecord.Fail(job.id(), job.token(), "failed", "", false, due());
             case 5 -> new QueueRecord.Undone(job.id(), job.token(), true);
             case 9 -> new QueueRecord.Wait(job.id(), job.token(), due(), 0, QueueRecord.Wait.STUCK_PREFIX + "why");
             case 6, 7 -> submit("");
@@ -140,7 +144,7 @@ final class RandomBatches {
 
     private QueueRecord.Submit ifBusy(BusyRule choice) {
         long maxDelay = choice == BusyRule.REPLACE ? random.nextInt(3) * 3_000L : 0;
-        return TestLog.job(oneOf(NAMES), due(), new TeamTerms(tenant(), Map.of(), choice, maxDelay, false));
+        return TestLog.job(oneOf(NAMES), due(), new TeamTerms(tenant(), Map.of(), choice, maxDelay, false, false));
     }
 
     private String tenant() {
@@ -209,7 +213,7 @@ final class RandomBatches {
         JobTerms terms = new JobTerms(
                 oneOf(SERVICES),
                 1_000,
-                1 + random.nextInt(3),
+                hasSecondRules() && oneIn(2) ? JobTerms.DEFAULT_ATTEMPTS : 1 + random.nextInt(3),
                 random.nextInt(3) - 1,
                 key,
                 oneIn(3) ? oneOf(NAMES) : "",
@@ -219,6 +223,7 @@ final class RandomBatches {
                                 oneIn(3) ? Map.of("order", oneOf(NAMES)) : Map.of(),
                                 BusyRule.WAIT,
                                 0,
+                                oneIn(3),
                                 oneIn(3))
                         : TeamTerms.NONE);
         return new QueueRecord.Submit(terms, due(), 0, 1_000, Map.of(), content());

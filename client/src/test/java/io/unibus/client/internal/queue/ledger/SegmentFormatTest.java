@@ -59,7 +59,7 @@ final class SegmentFormatTest {
 
     /** Ends a job whose step has some value, and adds it with its three records. */
     private LedgerJob add(String key, byte[] value) {
-        TeamTerms team = new TeamTerms("acme", Map.of("order", key), BusyRule.WAIT, 0, false);
+        TeamTerms team = new TeamTerms("acme", Map.of("order", key), BusyRule.WAIT, 0, false, false);
         QueueRecord submit = new QueueRecord.Submit(
                 new JobTerms("work", 30_000, 2, 0, key, "", team), 0, 0, 1_000, Map.of(), TestLog.CONTENT);
         QueueBatch first = log.batch(BOB, log.state().lastCut(), List.of(submit));

@@ -20,6 +20,7 @@ import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
+import io.unibus.client.internal.queue.record.RetryTerms;
 import io.unibus.client.internal.queue.record.StartLimit;
 import io.unibus.client.internal.queue.record.TeamTerms;
 import io.unibus.client.internal.queue.record.TenantLimits;
@@ -38,11 +39,11 @@ final class SubmitRulesTest {
     private final TestLog log = TestLog.withSecondRules();
 
     private QueueRecord.Submit edit() {
-        return job("doc", log.now + 5_000, new TeamTerms("", Map.of(), BusyRule.REPLACE, 20_000, false));
+        return job("doc", log.now + 5_000, new TeamTerms("", Map.of(), BusyRule.REPLACE, 20_000, false, false));
     }
 
     private static QueueRecord.Submit unique(long due) {
-        return job("doc", due, new TeamTerms("", Map.of(), BusyRule.SKIP, 0, false));
+        return job("doc", due, new TeamTerms("", Map.of(), BusyRule.SKIP, 0, false, false));
     }
 
     @Test
@@ -229,18 +230,6 @@ final class SubmitRulesTest {
     }
 
     @Test
-    void workerAddsAttemptsUnlessTheSubmitterHasChosenThem() {
-        for (boolean isChosen : List.of(true, false)) {
-            BinaryId id = log.run(job("", 0, new TeamTerms("", Map.of(), BusyRule.WAIT, 0, isChosen)));
-            log.fail(id, 0);
-            log.take(1);
-            log.write(CAROL, new QueueRecord.Fail(id, 2, "failed", "", false, 0, true));
-
-            assertThat(log.get(id).isOpen()).isEqualTo(!isChosen);
-        }
-    }
-
-    @Test
     void acceptedPathHoldsUntilALaterRunStoresAStep() {
         BinaryId id = log.run(job(1));
         log.write(CAROL, new QueueRecord.Wait(id, 1, log.now + 60_000, 0, "stuck why"));
@@ -287,7 +276,7 @@ final class SubmitRulesTest {
     @Test
     void newRecordsHaveTheirBytesAndCountOnlyUnderTheirLink() {
         BinaryId id = BinaryId.parse("11".repeat(16));
-        TeamTerms team = new TeamTerms("t", Map.of("n", "v"), BusyRule.REPLACE, 5, true);
+        TeamTerms team = new TeamTerms("t", Map.of("n", "v"), BusyRule.REPLACE, 5, true, false);
         Map<QueueRecord, String> vectors = Map.of(
                 new QueueRecord.Submit(
                         new JobTerms("s", 1_000, 1, 0, "", "g", team),
@@ -296,11 +285,11 @@ final class SubmitRulesTest {
                         1,
                         Map.of(),
                         new QueueContent(new MessageType("a/b"), new byte[] {'x'})),
-                "01 0173 00 0174 01 016e 0176 02 05 01 e807 01 c0843d 00 0167 00 00 01 00 03612f62 0178 00",
+                "01 0173 00 0174 01 016e 0176 02 05 01 00 e807 01 c0843d 00 0167 00 00 01 00 03612f62 0178 00",
                 new QueueRecord.Take("s", 1, Set.of(), 0, 0, new TenantLimits(2, new StartLimit(3, 1_000))),
                 "14 02 03 e807 0173 01 00 00 00",
-                new QueueRecord.Fail(id, 1, "c", "", false, 0, true),
-                "15 JOB 01 0163 00 00 00",
+                new QueueRecord.Take("s", 1, Set.of(), 0, 0, TenantLimits.NONE, new RetryTerms(4, 1_000)),
+                "15 04 e807 00 00 00 0173 01 00 00 00",
                 new QueueRecord.RunNow(id),
                 "16 JOB",
                 new QueueRecord.Pause("s", true),

@@ -29,7 +29,7 @@ final class TenantRulesTest {
     private final TestLog log = TestLog.withSecondRules();
 
     private BinaryId submit(String tenant) {
-        return log.submit(job("", 0, new TeamTerms(tenant, Map.of(), BusyRule.WAIT, 0, false)));
+        return log.submit(job("", 0, new TeamTerms(tenant, Map.of(), BusyRule.WAIT, 0, false, false)));
     }
 
     private void submit(String tenant, int jobs) {

@@ -248,6 +248,6 @@ final class UndoRulesTest {
                         .map(job -> job.undo().stage()))
                 .containsOnly(JobUndo.Stage.NONE, JobUndo.Stage.SKIPPED, JobUndo.Stage.FINISHED);
         log.sweep();
-        assertThat(log.state().lastCut().id().toString()).isEqualTo("bcef7d31e71305883b67fa28848f549c");
+        assertThat(log.state().lastCut().id().toString()).isEqualTo("f0338ed344edb2f24e0a17fa29e4192d");
     }
 }
