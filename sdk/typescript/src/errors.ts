@@ -5,6 +5,8 @@ export class UnibusError extends Error {
   readonly code: string;
   /** The HTTP status, if a node has refused. */
   declare readonly status?: number;
+  /** Says after a failed submission whether the queue may have the job all the same. A job with a `key` is then safe to submit again. */
+  declare readonly mayBeStored?: boolean;
 
   constructor(code: string, message: string, options?: ErrorOptions) {
     super(message, options);

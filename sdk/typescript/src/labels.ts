@@ -15,7 +15,7 @@ export function isRecord(value: unknown): boolean {
   return isObject(value) && !(Symbol.iterator in value);
 }
 
-function labelOf(what: string, value: unknown): string {
+export function labelOf(what: string, value: unknown): string {
   if (typeof value === 'string' || typeof value === 'bigint' || Number.isSafeInteger(value)) return String(value);
   throw new TypeError(
     `${what} must be a string or a safe integer, not ${typeof value === 'number' || !value ? value : `this ${typeof value}`}`,

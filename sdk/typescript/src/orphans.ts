@@ -1,19 +1,20 @@
 import type { IncomingStream } from './incoming.js';
 import { DEFAULT_SLOTS } from './slots.js';
-import { deferred, onAbort } from './waiting.js';
+import { type Deferred, deferred, onAbort } from './waiting.js';
 
-/** Keeps the slots of a service's handlers that have outlived their gateway, since the next gateway does not know them. */
+/** Keeps the slots of handlers that have outlived their gateway, since the next gateway does not know them. */
 export class OrphanSlots {
-  readonly #service: string;
+  readonly #owner: string;
   readonly #slots: number;
   readonly #log: (line: string) => void;
   readonly #active = new Set<IncomingStream>();
   readonly #waiting = new Map<IncomingStream, () => void>();
   #orphans = new Set<IncomingStream>();
-  #freed = deferred();
+  #freed: Deferred<void> | undefined;
 
-  constructor({ service, concurrency }: { service: string; concurrency?: number | undefined }, log: (line: string) => void) {
-    this.#service = service;
+  /** Takes the slots of a service, or without one those that the services of a queue share. */
+  constructor({ service, concurrency }: { service?: string; concurrency?: number | undefined }, log: (line: string) => void) {
+    this.#owner = service === undefined ? 'the worker' : `the service ${service}`;
     this.#slots = concurrency ?? DEFAULT_SLOTS;
     this.#log = log;
   }
@@ -29,10 +30,9 @@ export class OrphanSlots {
   /** Returns nothing if the orphans leave a slot, and otherwise resolves when they do. */
   vacancy(): Promise<void> | undefined {
     if (this.#orphans.size === 0 || this.#orphans.size < this.#slots) return undefined;
-    this.#log(
-      `unibus: the service ${this.#service} waits for its cancelled handlers, which hold all its slots: let them heed their signal`,
-    );
-    this.#freed = deferred();
+    if (!this.#freed)
+      this.#log(`unibus: ${this.#owner} waits for its cancelled handlers, which hold all its slots: let them heed their signal`);
+    this.#freed ??= deferred();
     return this.#freed.promise;
   }
 
@@ -48,7 +48,10 @@ export class OrphanSlots {
   leave(stream: IncomingStream): void {
     this.#active.delete(stream);
     this.#waiting.delete(stream);
-    if (this.#orphans.delete(stream) && this.#orphans.size < this.#slots) this.#freed.resolve();
+    if (this.#orphans.delete(stream) && this.#orphans.size < this.#slots) {
+      this.#freed?.resolve();
+      this.#freed = undefined;
+    }
     for (const [next, start] of this.#waiting) {
       if (!this.#admit(next)) continue;
       this.#waiting.delete(next);

@@ -1,4 +1,5 @@
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { Socket } from 'node:net';
 import { GatewayError } from './errors.js';
 import { spawnApart } from './platform.js';
 import { EXIT_MS, readLines, type Transport } from './transport.js';
@@ -13,6 +14,8 @@ export interface Launch {
   args: readonly string[];
   env: Record<string, string | undefined>;
   log(line: string): void;
+  /** Lets the program end while the child runs. */
+  isBackground: boolean;
 }
 
 /** The child process, as lines in and out. It ends with its input, and so with this program, however that ends. */
@@ -29,7 +32,7 @@ export class GatewayProcess implements Transport {
   }
 
   start(onLine: (line: string) => void, waitForNodeMs: number): void {
-    const { executable, args, env, log } = this.#launch;
+    const { executable, args, env, log, isBackground } = this.#launch;
     const patience = waitForNodeMs > 0 ? [`--wait-for-node=${Math.ceil(waitForNodeMs / 1000)}s`] : [];
     let child: ChildProcessWithoutNullStreams;
     try {
@@ -44,6 +47,7 @@ export class GatewayProcess implements Transport {
     child.on('error', (cause) => this.#ended.resolve(missing(executable, cause)));
     if (child.pid === undefined) return;
 
+    if (isBackground) for (const handle of [child, ...child.stdio]) (handle as Socket).unref();
     child.stdin.on('error', ignore); // the exit that follows says more than a broken pipe
     for (const line of this.#earlyLines.splice(0)) this.write(line);
     readLines(child.stdout, onLine);

@@ -49,14 +49,16 @@ export class Reads {
     }
   }
 
+  /** Resolves when a gateway has connected, or the bus has ended. */
+  async resumed(signal: AbortSignal | undefined): Promise<true> {
+    if (this.#mayAsk) return true;
+    const { promise, resolve, reject } = deferred<true>();
+    this.#waiters.add(resolve);
+    return await promise.finally(onAbort(signal, reject)).finally(() => this.#waiters.delete(resolve));
+  }
+
   async #untilResumed(deadline: number, given: AbortSignal | undefined): Promise<void> {
-    const isResumed = await within(deadline - performance.now(), given, (signal) => {
-      const { promise, resolve, reject } = deferred<true>();
-      this.#waiters.add(resolve);
-      onAbort(signal, reject);
-      return promise.finally(() => this.#waiters.delete(resolve));
-    });
-    if (isResumed) return;
+    if (await within(deadline - performance.now(), given, (signal) => this.resumed(signal))) return;
     throw new CallError('deadline', 'The gateway was lost, and no other has connected within the time-out: try again', { ran: 'unknown' });
   }
 }

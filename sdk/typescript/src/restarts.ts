@@ -18,6 +18,7 @@ export function keepRunning(gateway: Gateway): void {
     if (performance.now() - startedAt > STEADY_MS) pauseMs = 0;
     startedAt = performance.now() + pauseMs;
     timer = setTimeout(() => void start(gateway, next), pauseMs);
+    if (gateway.isBackground) timer.unref();
     pauseMs = Math.min(pauseMs + PAUSE_STEP_MS, MAX_PAUSE_MS);
     gateway.log(`unibus: ${next.recovery}. ${reason.message}`);
   };

@@ -33,15 +33,14 @@ export function withInput<I extends { text: string | (() => Promise<string>) }, 
   schema: Schema<T> | undefined,
 ): (incoming: I) => R | Promise<Awaited<R>> {
   if (!schema) return handler as (incoming: I) => R;
-  if (typeof schema['~standard']?.validate !== 'function')
-    throw new TypeError('The option input needs a Standard Schema, such as one of zod');
+  requireSchema(schema);
   return async (incoming): Promise<Awaited<R>> => {
     const text = typeof incoming.text === 'string' ? incoming.text : await incoming.text();
     return await handler(incoming, await check(schema, parse(text, 'The input', 'invalid-input'), 'The input', 'invalid-input'));
   };
 }
 
-function parse(text: string, what: string, code: string): unknown {
+export function parse(text: string, what: string, code: string): unknown {
   try {
     return JSON.parse(withoutMark(text));
   } catch (cause) {
@@ -56,9 +55,20 @@ function withoutMark(text: string): string {
 
 function accepted<T>(verdict: Verdict<T>, what: string, code: string): T {
   if (!verdict.issues) return verdict.value;
-  const problems = verdict.issues.slice(0, NAMED_FIELDS).map(({ message, path = [] }) => {
+  throw new PermanentError(code, `${what} is invalid: ${problemsOf(verdict.issues)}`);
+}
+
+/** Describes the first issues. Their messages may quote a value, so without `withMessages` it only names the fields. */
+export function problemsOf(issues: readonly Issue[], withMessages = true): string {
+  const problems = issues.slice(0, NAMED_FIELDS).map(({ message, path = [] }) => {
     const field = Array.from(path, (part) => String(typeof part === 'object' ? part.key : part)).join('.');
+    if (!withMessages) return field || 'the whole object';
     return field ? `${field}: ${message}` : message;
   });
-  throw new PermanentError(code, `${what} is invalid: ${problems.join('; ')}`);
+  return [...new Set(problems)].join('; ');
+}
+
+export function requireSchema(schema: Schema<unknown>): void {
+  if (typeof schema['~standard']?.validate !== 'function')
+    throw new TypeError('The option input needs a Standard Schema, such as one of zod');
 }

@@ -23,11 +23,21 @@ export interface Service extends AsyncDisposable {
 /** Is told of errors that nobody awaits: those of handlers and of the hook, and the end of a service. `job` is there if its handler has failed. */
 export type ErrorListener = (error: unknown, context: { service: string; job?: { id: string; attempt: number } }) => void;
 
+/** The slots of one service, or those that the services of a queue share. */
+interface Slots {
+  readonly watch: SlotWatch;
+  readonly orphans: OrphanSlots;
+}
+
+type OfferParams = OfferOptions & { room: string; service: string; totalConcurrency?: number | undefined };
+
 /** The open services of a bus. */
 export class Services {
   readonly #gateway: Gateway;
   readonly #onError: ErrorListener;
   readonly #open = new Set<Service>();
+  /** The shared slots, by their room and their number. */
+  readonly #shared = new Map<string, Slots>();
   readonly #watchers = new Set<(error: unknown) => void>();
   /** The error of the service that has ended last, if it had one. */
   #lastError: unknown;
@@ -50,14 +60,19 @@ export class Services {
 
   async offer(
     method: 'serve' | 'work',
-    params: OfferOptions & { room: string; service: string },
+    params: OfferParams,
     handler: (stream: IncomingStream) => unknown,
     around: (stream: IncomingStream) => Around | undefined,
   ): Promise<Service> {
     const gateway = this.#gateway;
     const running = new Map<IncomingStream, Promise<void>>();
-    const slots = method === 'work' ? new SlotWatch(params, gateway.log) : undefined;
-    const orphans = new OrphanSlots(params, gateway.log);
+    const [own, shared] = [
+      this.#newSlots({ ...params, concurrency: params.concurrency ?? params.totalConcurrency }),
+      this.#sharedSlots(params),
+    ];
+    const slots = shared ? [own, shared] : [own];
+    const watches = slots.map(({ watch }) => watch);
+    for (const watch of watches) watch.services.add(params.service);
     const opened = deferred();
     const closed = deferred();
     let isWithdrawn = false;
@@ -72,7 +87,8 @@ export class Services {
       if (method === 'work') this.#extendGrace(graceMs);
       exits?.noteDrain();
       gateway.cancel(id);
-      for (const stream of orphans.waiting) stream.cancel('The service was closed');
+      for (const stream of slots.flatMap(({ orphans }) => [...orphans.waiting]))
+        if (running.has(stream)) stream.cancel('The service was closed');
       await settled(idle(), graceMs);
       isOver = true;
       exits?.noteEndOfGrace();
@@ -83,17 +99,20 @@ export class Services {
     // Calls keep coming until the gateway has answered the cancel, and each must be answered.
     const id = gateway.start(method, confirming, 'endless', {
       open: opened.resolve,
-      interrupt: () => orphans.noteLoss(),
-      vacancy: () => orphans.vacancy(),
+      interrupt() {
+        for (const { orphans } of slots) orphans.noteLoss();
+      },
+      vacancy: () => own.orphans.vacancy() ?? shared?.orphans.vacancy(),
       item: (value) => {
         this.#hasWorked ||= method === 'work';
         const stream = new IncomingStream(gateway, value);
         if (isOver) return stream.cancel('The service was closed');
-        const answer = () => stream.answer(() => orphans.enter(stream, () => handler(stream)), around(stream), report);
-        const answered = slots ? slots.run(stream, answer) : answer();
+        const start = () => (shared ? shared.orphans.enter(stream, () => handler(stream)) : handler(stream));
+        const answer = () => stream.answer(() => own.orphans.enter(stream, start), around(stream), report);
+        const answered = method === 'work' ? SlotWatch.run(watches, stream, answer) : answer();
         const leave = () => {
           running.delete(stream);
-          orphans.leave(stream);
+          for (const { orphans } of slots) orphans.leave(stream);
         };
         running.set(stream, answered.then(leave));
       },
@@ -142,6 +161,17 @@ export class Services {
     this.#extendGrace(graceMs);
     await Promise.all([...this.#open].map((service) => service.close({ graceMs })));
     if (this.#hasWorked) await flushOutcomes(this.#gateway, this.#graceEnd - performance.now());
+  }
+
+  #newSlots(terms: { room: string; service?: string; concurrency?: number | undefined }): Slots {
+    return { watch: new SlotWatch(terms, this.#gateway.log), orphans: new OrphanSlots(terms, this.#gateway.log) };
+  }
+
+  #sharedSlots({ room, totalConcurrency: concurrency }: OfferParams): Slots | undefined {
+    if (concurrency === undefined) return undefined;
+    const key = `${room} ${concurrency}`;
+    if (!this.#shared.has(key)) this.#shared.set(key, this.#newSlots({ room, concurrency }));
+    return this.#shared.get(key);
   }
 
   #extendGrace(graceMs: number): void {

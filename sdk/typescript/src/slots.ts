@@ -14,30 +14,27 @@ export interface RunningJob {
 
 /** One run of a handler. */
 interface Slot {
-  readonly watch: SlotWatch;
-  waits: number;
+  readonly watches: readonly SlotWatch[];
   /** Is absent once the handler has ended. */
   job: RunningJob | undefined;
 }
 
 const current = new AsyncLocalStorage<Slot>();
 
-/** Warns once when the handlers in all slots of a service wait for jobs of that service, which this worker then cannot run. */
+/** Warns once when the handlers in all slots wait for jobs that need one of these slots, which this worker then cannot run. */
 export class SlotWatch {
   readonly #room: string;
-  readonly #service: string;
+  /** The services whose handlers take these slots. */
+  readonly services = new Set<string>();
   readonly #slots: number;
   readonly #log: (line: string) => void;
-  readonly #waiting = new Set<Slot>();
+  /** The number of waits of each handler that has any. */
+  readonly #waiting = new Map<Slot, number>();
   #timer: NodeJS.Timeout | undefined;
   #hasWarned = false;
 
-  constructor(
-    { room, service, concurrency }: { room: string; service: string; concurrency?: number | undefined },
-    log: (line: string) => void,
-  ) {
+  constructor({ room, concurrency }: { room: string; concurrency?: number | undefined }, log: (line: string) => void) {
     this.#room = room;
-    this.#service = service;
     this.#slots = concurrency ?? DEFAULT_SLOTS;
     this.#log = log;
   }
@@ -45,9 +42,12 @@ export class SlotWatch {
   /** Notes that the running code waits for a job, and gives its result. */
   static noted<T>(room: string, service: unknown, result: Promise<T>): Promise<T> {
     const slot = current.getStore();
-    if (!slot || slot.watch.#room !== room || slot.watch.#service !== service) return result;
-    slot.watch.#count(slot, 1);
-    return result.finally(() => slot.watch.#count(slot, -1));
+    if (!slot) return result;
+    const watches = slot.watches.filter((watch) => watch.#room === room && watch.services.has(String(service)));
+    for (const watch of watches) watch.#count(slot, 1);
+    return result.finally(() => {
+      for (const watch of watches) watch.#count(slot, -1);
+    });
   }
 
   /** Returns the job whose handler has started the running code, unless that handler has ended. */
@@ -55,19 +55,20 @@ export class SlotWatch {
     return current.getStore()?.job;
   }
 
-  async run(job: RunningJob, handler: () => Promise<void>): Promise<void> {
-    const slot: Slot = { watch: this, waits: 0, job };
+  /** Runs a handler that takes a slot of each of these watches. */
+  static async run(watches: readonly SlotWatch[], job: RunningJob, handler: () => Promise<void>): Promise<void> {
+    const slot: Slot = { watches, job };
     try {
       await current.run(slot, handler);
     } finally {
       slot.job = undefined;
-      this.#count(slot, 0);
+      for (const watch of watches) watch.#count(slot, 0);
     }
   }
 
   #count(slot: Slot, change: number): void {
-    slot.waits += change;
-    if (slot.waits > 0 && slot.job) this.#waiting.add(slot);
+    const waits = (this.#waiting.get(slot) ?? 0) + change;
+    if (waits > 0 && slot.job) this.#waiting.set(slot, waits);
     else this.#waiting.delete(slot);
     if (this.#waiting.size >= this.#slots && !this.#hasWarned) {
       this.#timer ??= setTimeout(() => this.#warn(), PATIENCE_MS);
@@ -79,9 +80,10 @@ export class SlotWatch {
 
   #warn(): void {
     this.#hasWarned = true;
-    this.#log(
-      `unibus: the handlers in all ${this.#slots} slots of the service ${this.#service} wait for jobs of that service, ` +
-        'which only another worker can run now: give those jobs a service of their own',
-    );
+    const [whose, advice] =
+      this.services.size > 1
+        ? ['this worker wait for jobs of its services', 'spawn those jobs as children, whose parent frees its slot']
+        : [`the service ${[...this.services]} wait for jobs of that service`, 'give those jobs a service of their own'];
+    this.#log(`unibus: the handlers in all ${this.#slots} slots of ${whose}, which only another worker can run now: ${advice}`);
   }
 }

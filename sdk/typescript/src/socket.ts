@@ -61,6 +61,7 @@ export class GatewaySocket implements Transport {
   readonly recovery = 'waiting for another gateway';
   readonly helloParams: Fields = { pid: process.pid, pidSpace: pidSpace(), pulses: true };
   readonly #shared: SharedGateway;
+  readonly #isBackground: boolean;
   readonly #ended = deferred<GatewayError>();
   #hello = '';
   #heldLines: string[] | undefined = [];
@@ -68,7 +69,8 @@ export class GatewaySocket implements Transport {
   /** Makes the next attempt to connect, and later the pulses. */
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(shared: SharedGateway) {
+  constructor(shared: SharedGateway, isBackground: boolean) {
+    this.#isBackground = isBackground;
     this.#shared = shared;
   }
 
@@ -87,7 +89,7 @@ export class GatewaySocket implements Transport {
   #connect(onLine: (line: string) => void, deadline: number): void {
     const { path } = this.#shared;
     const socket = createConnection({ path });
-    this.#socket = socket;
+    this.#socket = this.#isBackground ? socket.unref() : socket;
     const onRefusal = (cause: NodeJS.ErrnoException) => {
       if (!TRANSIENT_CODES.has(String(cause.code)) || performance.now() >= deadline) this.#ended.resolve(missing(path, cause));
       else if (this.#socket) this.#timer = setTimeout(() => this.#connect(onLine, deadline), RETRY_MS);
@@ -109,7 +111,7 @@ export class GatewaySocket implements Transport {
     const held = this.#heldLines ?? [];
     this.#heldLines = undefined;
     for (const line of held) this.write(line);
-    if (hello.pulseMs && this.#socket) this.#timer = setInterval(() => this.write(PULSE), hello.pulseMs);
+    if (hello.pulseMs && this.#socket) this.#timer = setInterval(() => this.write(PULSE), hello.pulseMs).unref();
   }
 
   write(line: string): void {

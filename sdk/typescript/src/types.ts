@@ -5,6 +5,14 @@ export interface Abortable {
   signal?: AbortSignal | undefined;
 }
 
+export interface TimeoutOptions extends Abortable {
+  /**
+   * How long submitting may take, or 0 for no limit. It then fails as `not-sent`, or as `outcome-unknown` if the job may be stored.
+   * It is 10 s by default for a task.
+   */
+  timeoutMs?: number | undefined;
+}
+
 /** Something to send. A string is `text/plain`, and bytes are `application/octet-stream`. Received {@link Content} can be passed on as it is. */
 export type Body = string | Uint8Array | { type: string; text: string } | { type: string; data: Uint8Array };
 
@@ -176,6 +184,16 @@ export interface OfferOptions extends Abortable {
 }
 
 export interface WorkOptions extends OfferOptions {
+  /** How often a job is tried, unless its submitter has chosen that; 5 by default. */
+  attempts?: number | undefined;
+  /** How long a failing job is tried again, such as `'24h'`. With `attempts` too, whichever ends first counts. */
+  retryFor?: string | undefined;
+  /** The delay after the first failed attempt, unless the submitter has chosen it; 1 s by default. Later delays double up to one hour. */
+  backoffMs?: number | undefined;
+  /** How long each run of the handler may take, unless the submitter has chosen that. */
+  timeLimitMs?: number | undefined;
+  /** How many handlers work at once in all services of this bus and queue that have this option. They take fair turns. */
+  totalConcurrency?: number | undefined;
   /** Limits the jobs that all workers of a queue together start within a period. Give each worker the same limit. */
   rateLimit?: RateLimit | undefined;
   /** Limits the jobs of one tenant that all workers together run at once. Give each worker the same limit. */
@@ -206,14 +224,14 @@ export type JobLabel = string | number | bigint;
 /** What a submission does if its group has an open job: queue behind it, give that job, or take its place if it has not started. */
 export type IfBusy = 'wait' | 'skip' | 'replace';
 
-export interface SubmitOptions extends Abortable {
+export interface SubmitOptions extends TimeoutOptions {
   /** Makes submitting repeatable: the same key gives the same job. The members who manage a service share their keys. */
   key?: string | undefined;
   /** Makes a new job if the job of this `key` is done, and the queue no longer has its result. */
   rerunExpired?: boolean | undefined;
   /** How long a worker may be silent before another takes the job; 60 s by default. */
   leaseMs?: number | undefined;
-  /** How often the job is tried; 5 by default. */
+  /** How often the job is tried. By default its worker decides, and else it is 5. */
   attempts?: number | undefined;
   delayMs?: number | undefined;
   /** The time until which the job waits, in place of `delayMs`. */
@@ -224,7 +242,7 @@ export interface SubmitOptions extends Abortable {
   group?: string | undefined;
   /** How long each run of the handler may take. */
   timeLimitMs?: number | undefined;
-  /** The delay after the first failed attempt; 1 s by default. Later delays double up to one hour. */
+  /** The delay after the first failed attempt. By default its worker decides, and else it is 1 s. Later delays double up to one hour. */
   backoffMs?: number | undefined;
   /** The size in bytes above which the content becomes a file, which only its worker downloads; 896 KiB by default. */
   inlineLimit?: number | undefined;
@@ -243,7 +261,7 @@ export interface SubmitOptions extends Abortable {
 }
 
 /** One job for `submitAll`. */
-export interface JobRequest extends Omit<SubmitOptions, 'signal'> {
+export interface JobRequest extends Omit<SubmitOptions, 'signal' | 'timeoutMs'> {
   service: string;
   body?: JobBody | undefined;
 }
@@ -385,6 +403,8 @@ export interface JobSchedule {
   readonly service: string;
   /** The next tick. It lies in the past while no worker of the service runs. */
   readonly nextAt: Date;
+  /** The tags of its jobs. It is absent if they have none. */
+  readonly tags?: Readonly<Record<string, string>>;
   readonly submitter: string;
   readonly submitterName?: string;
 }

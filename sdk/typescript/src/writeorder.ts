@@ -4,8 +4,10 @@ import { deferred, untilAborted } from './waiting.js';
 
 /** Names the function among a request's params that is called when no later request can overtake it. */
 export const ON_QUEUED = Symbol('onQueued');
+/** Names the function that is called when the request has left for the gateway, so that giving it up no longer prevents its effect. */
+export const ON_WRITTEN = Symbol('onWritten');
 
-export type QueuedParams = Abortable & { [ON_QUEUED]?: (() => void) | undefined };
+export type QueuedParams = Abortable & { [ON_QUEUED]?: (() => void) | undefined; [ON_WRITTEN]?: () => void };
 
 /** The place of one submission. */
 export interface WriteTurn {

@@ -14,7 +14,7 @@ const teamChat = () => (room ??= sharedRoom('team.chat', { history: true }));
 test("the README's code is that of the examples", async () => {
   const blocks = [...(await read('README.md')).matchAll(/```ts\n(.*?)```/gs)].map((match) => match[1]);
 
-  assert.deepEqual(blocks, [await read('examples/answer.ts')]);
+  assert.deepEqual(blocks, [await read('examples/tasks.ts'), await read('examples/answer.ts')]);
 });
 
 test('ask gets its answer, and Ctrl-C ends program and gateway without a word', async (t) => {

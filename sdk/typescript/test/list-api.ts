@@ -52,6 +52,10 @@ function printCallable(name: string, callable: Callable): void {
 }
 
 function printMember(owner: string, member: ts.Node): void {
+  if (ts.isCallSignatureDeclaration(member)) {
+    print(owner, `can be called as ${member.getText()}`);
+    return;
+  }
   const isMethod = ts.isMethodDeclaration(member) || ts.isMethodSignatureDeclaration(member);
   const isProperty = ts.isPropertyDeclaration(member) || ts.isPropertySignatureDeclaration(member) || ts.isGetAccessorDeclaration(member);
   assert(isMethod || isProperty, `This script cannot describe ${member.getText()} of ${owner}: extend it`);

@@ -125,7 +125,7 @@ test('mistakes with tenants, tags, debounce and searches name their cause', asyn
   }
   assert.throws(() => mine.searchJobs({ tag: 'order=1' } as JobSearchOptions), /no option tag/);
   assert.throws(() => mine.searchJobs({ since: new Date('soon') }), /valid Date/);
-  await assert.rejects(mine.work('wrong', String, { tenantRate: [10, 60] as never }), { code: 'invalid-params' });
+  await assert.rejects(mine.work('wrong', String, { tenantRate: [10, 60] as never }), /write { starts: 10, periodMs: 60_000 }/);
 });
 
 test('a fake job has labels and a tick, and its children inherit the labels', async () => {

@@ -128,6 +128,11 @@ export class FakeFlows implements FlowStore {
     if (error) throw new PermanentError(error.code, `The handler has returned without a join. ${error.message}`);
   }
 
+  /** Lets the children that have stayed open run again. */
+  resumeOpen(): void {
+    for (const name of this.#ends.keys()) if (!this.#outcomes.has(name)) this.#ends.delete(name);
+  }
+
   /** Forgets the children that are not done, as the retry of their parent does. */
   keepOnlyDone(): void {
     for (const name of this.children.keys()) {

@@ -24,6 +24,10 @@ export class FakeHost implements RunHost {
   hasHandler = false;
   /** The reason why the last run has diverged for good. */
   stuck: string | undefined;
+  /** Says what a run does that only waits for what nobody has provided. A fake queue leaves its job open, with or without time-outs. */
+  stalls: 'never' | 'before time-outs' | 'after time-outs' = 'never';
+  /** Whether the last run has parked for that reason. */
+  hasStalled = false;
   readonly undos: FakeUndos;
   readonly #storedNames: () => string[];
   readonly #events: RunEvent[] = [];
@@ -84,6 +88,10 @@ export class FakeHost implements RunHost {
     const endMs = Math.max(this.#nowMs, first && !provided ? first.startMs + (first.terms.timeoutMs ?? 0) : 0);
     if (state === 'busy' && !provided) await this.#pause(Math.min(first ? endMs - this.#nowMs : MAX_BUSY_MS, MAX_BUSY_MS) - MIN_BUSY_MS);
     if (state === 'busy' && !first) return {}; // the step may still provide something, or end the handler
+    if (state === 'idle' && !provided && this.#stallsAt(operations.find(({ stored }) => stored === first?.name))) {
+      this.hasStalled = true;
+      return { park: true };
+    }
     if (state === 'idle' && operations.some(({ kind, stored }) => this.#new.has(stored) && (first || kind === 'question')))
       return { park: true };
     this.#nowMs = endMs;
@@ -120,6 +128,11 @@ export class FakeHost implements RunHost {
     const poll = this.poll(name, isSame ? last.terms : { timeoutMs: untilMs - this.#nowMs }, () => undefined);
     if (!this.hasHandler) this.#new.delete(name);
     return poll;
+  }
+
+  #stallsAt(next: RunOperation | undefined): boolean {
+    if (!next) return this.stalls !== 'never';
+    return this.stalls === 'before time-outs' && next.kind !== 'sleep' && next.kind !== 'pause';
   }
 
   #end(wait: Wait | undefined, open: Wait[]): WatchAnswer {

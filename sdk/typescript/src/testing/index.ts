@@ -5,4 +5,6 @@ export { TestBus } from './bus.js';
 export { FakeConversation } from './conversation.js';
 export { FakeCall, FakeJob } from './fakes.js';
 export type { SpawnedChild } from './flows.js';
+export { FakeQueue } from './queue.js';
+export type { QueuedJob } from './queuedjobs.js';
 export { FakeValues } from './values.js';

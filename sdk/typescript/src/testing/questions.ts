@@ -30,6 +30,12 @@ export class FakeQuestions implements QuestionStore {
     this.#budget = budget;
   }
 
+  /** The questions that have neither an outcome nor a prepared answer. */
+  get open(): AskedQuestion[] {
+    const undecided = [...this.#current.values()].filter(({ outcome }) => !outcome);
+    return undecided.map(({ question }) => question).filter(({ name }) => !this.#prepared.get(name)?.length);
+  }
+
   prepare(fullName: string, answer: JobAnswer): void {
     const name = fullName.replace(TOOL_CALL, '');
     this.#prepared.set(name, [...(this.#prepared.get(name) ?? []), { answer, tick: this.#host.tick() }]);
@@ -125,7 +131,7 @@ function check({ name, text, choices = [], allow = [] }: AskedQuestion): void {
 }
 
 /** Returns an answer as the first member whom the question allows would give it. */
-function heard(given: JobAnswer, { name, choices = [], allow = [] }: AskedQuestion): JobAnswer {
+export function heard(given: JobAnswer, { name, choices = [], allow = [] }: AskedQuestion): JobAnswer {
   const isFree = choices.length === 0;
   const text = match(given.text, choices);
   if (!text || (isFree && given.comment)) {

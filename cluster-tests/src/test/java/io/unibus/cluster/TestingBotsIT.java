@@ -41,7 +41,7 @@ final class TestingBotsIT {
         tools.buildTypeScriptInto(project.resolve("node_modules/unibus"));
         writeExamples("js", project.resolve("bot.mjs"), project.resolve("bot.test.mjs"));
 
-        assertThat(tools.run(project, "node", "--test")).contains(" pass 2");
+        assertThat(tools.run(project, "node", "--test")).contains(" pass 3");
     }
 
     /** Writes the first example in a language as the bot, and the others as its tests. */
