@@ -93,8 +93,10 @@ public final class JobCells {
         return "by " + member(pause.member(), pause.name()) + " at " + time(pause.since());
     }
 
-    public static String attempts(JobInfo job) {
-        return job.attempts() + "/" + job.maxAttempts();
+    /** Returns the attempts without their limit if a time bounds them. */
+    public static String attempts(JobDetails job) {
+        JobInfo info = job.info();
+        return info.attempts() + (job.retryUntil().isPresent() ? "" : "/" + info.maxAttempts());
     }
 
     public static String time(Instant time) {

@@ -54,7 +54,7 @@ public final class SearchPrinter {
                 info.id(),
                 info.service(),
                 JobCells.state(job),
-                JobCells.attempts(info),
+                JobCells.attempts(job),
                 JobCells.time(job.ended().orElse(info.submitted())),
                 JobCells.submitter(info),
                 job.tenant().orElse("-"),
