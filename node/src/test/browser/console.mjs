@@ -116,10 +116,22 @@ async function warnsWhenNoFurtherQueueFits(page) {
   if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/console-budgets.png`, fullPage: true });
 }
 
+async function showsThatAnInvitationSucceededAtItsSecondTry(page) {
+  await step('invite under a name that is taken');
+  await tab(page, 'Audit log');
+  await page.getByRole('row', { name: /only for existing users.* done$/ }).waitFor();
+  await page.getByRole('row', { name: /for the new user alice.* asked again for existing users$/ }).waitFor();
+  assert.doesNotMatch(await page.locator('#list').innerText(), /handle-taken/);
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/console-audit.png`, fullPage: true });
+  await tab(page, 'Rooms');
+  await cell(page, 'team.03');
+}
+
 async function saysThatItLostItsNode(page) {
   await step('stop the node');
   await askNow(page);
   await page.getByRole('heading', { name: 'Lost contact with node-1' }).waitFor();
+  assert.doesNotMatch(await page.locator('#verdict').innerText(), /another node/);
   await page.getByText('This list may be out of date.').waitFor();
   await cell(page, 'team.03');
 }
@@ -142,6 +154,7 @@ await withBrowser(async (open) => {
   await givesNothingToAnotherOrigin(open);
   await keepsFocusAndSelectionWhenARoomComes(page);
   await warnsWhenNoFurtherQueueFits(page);
+  await showsThatAnInvitationSucceededAtItsSecondTry(page);
   await saysThatItLostItsNode(page);
   assert.deepEqual([...methods], ['GET']);
 });

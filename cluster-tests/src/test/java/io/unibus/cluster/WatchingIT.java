@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.client.BrowserScript;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * An admin with a profile uses {@code unibus console}, on a desktop, and {@code unibus check}, while a cluster with TLS and
- * bus-auth {@code enforce} loses two nodes and gets them back. Leaves pictures in {@code target/browser}.
+ * bus-auth {@code enforce} loses two nodes and gets them back. A second console runs on a node's host.
+ * Leaves pictures in {@code target/browser}.
  */
 final class WatchingIT {
     private static final int CTRL_C = 3;
@@ -47,7 +49,11 @@ final class WatchingIT {
         awaitCheck(asAdmin, 0, "UNIBUS OK - node.: healthy\\. .* certificate_days=\\d+");
 
         Process console = startOnADesktop("console " + asAdmin);
+        Process consoleOnHost = command("console", onHost)
+                .redirectError(scenario.logs().resolve("console-on-host.err").toFile())
+                .start();
         try {
+            String linkOnHost = consoleOnHost.inputReader(StandardCharsets.UTF_8).readLine();
             Path redirect = awaitOpened();
             script.on("kill node1", () -> {
                         cluster.node(1).killHost();
@@ -65,7 +71,7 @@ final class WatchingIT {
                         cluster.start();
                         cluster.awaitReady();
                     })
-                    .run(redirect.toUri().toString());
+                    .run(redirect.toUri().toString(), linkOnHost);
 
             console.getOutputStream().write(CTRL_C);
             console.getOutputStream().flush();
@@ -73,6 +79,7 @@ final class WatchingIT {
             assertThat(redirect).doesNotExist();
         } finally {
             console.destroyForcibly();
+            consoleOnHost.destroyForcibly();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.client.BrowserScript;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.invitation.InvitationRequest;
 import io.unibus.gateway.loopback.LoopbackAddress;
 import io.unibus.gateway.loopback.LoopbackServer;
 import io.unibus.gateway.loopback.OneTimeLink;
@@ -54,6 +55,9 @@ class ConsoleBrowserIT {
                                             .err())
                                     .contains("history-full");
                         })
+                        .on("invite under a name that is taken", () -> client.invitationStrings()
+                                .create(InvitationRequest.named("alice")
+                                        .toRoom(client.room("team.00").id())))
                         .on("stop the node", node::close)
                         .run(link.to(console.url()), node.http().toString());
             }

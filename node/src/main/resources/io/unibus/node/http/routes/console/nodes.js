@@ -56,7 +56,7 @@ function link(one, other) {
 
 /** @type {(member: Member, status: Status) => string | undefined} */
 function badge(member, { cluster }) {
-  return isUp(member) && cluster?.meta_leader === member.name && cluster.nodes.length > 1 ? 'leader' : undefined;
+  return isUp(member) && cluster?.quorum && cluster.meta_leader === member.name && cluster.nodes.length > 1 ? 'leader' : undefined;
 }
 
 /**

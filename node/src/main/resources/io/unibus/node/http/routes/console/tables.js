@@ -140,7 +140,7 @@ const USERS = {
 
 /**
  * @typedef {{time: string, kind: string, what?: string, by?: string, from?: string, answer?: string, room?: string, endpoint?: string,
- *   removed_node?: string, version?: string, count?: number}} AuditLine
+ *   invitation?: string, handle?: string, removed_node?: string, version?: string, count?: number}} AuditLine
  */
 /** @typedef {{lines: AuditLine[], handles: Record<string, string>, subjects: Record<string, string>}} Audit */
 
@@ -165,16 +165,35 @@ const AUDIT = {
           line.removed_node,
         ],
         [line.by === 'host' ? 'the host' : line.by && nameOr(handles[line.by], line.by), line.from && quiet(` (${line.from})`)],
-        line.answer
-          ? state(line.answer === 'done' ? 'good' : 'warning', line.answer)
-          : line.kind === 'changed' && quiet('seen in the store'),
+        result(line, lines),
       ],
     })),
   }),
 };
 
+/**
+ * An invitation that may not add a user is refused, and then registered for those who are users already.
+ *
+ * @type {(line: AuditLine, lines: AuditLine[]) => Child | Child[]}
+ */
+function result({ kind, what, by, answer, invitation }, lines) {
+  if (!answer) {
+    return kind === 'changed' && quiet('seen in the store');
+  }
+  if (answer === 'done') {
+    return state('good', answer);
+  }
+  const hasSucceeded =
+    what === 'invitation-created' &&
+    lines.some((other) => other.what === what && other.invitation === invitation && other.by === by && other.answer === 'done');
+  return hasSucceeded ? html('span', { class: 'quiet', title: answer }, 'asked again for existing users') : state('warning', answer);
+}
+
 /** @param {AuditLine} line */
-function event({ kind, what, version, count }) {
+function event({ kind, what, handle, version, count }) {
+  if (what === 'invitation-created') {
+    return ['invitation created', html('small', {}, handle ? `for the new user ${handle}` : 'only for existing users')];
+  }
   if (kind === 'started') {
     return `node started with ${version}`;
   }
