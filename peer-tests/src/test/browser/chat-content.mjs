@@ -180,7 +180,7 @@ async function filesAreSentAndSaved(page) {
   await press(page, 'Delete empty.txt');
   await press(page, 'Delete');
   await press(page.locator('#timeline'), 'Download empty.txt');
-  await see(page, '.attachment .problem', /file/);
+  await see(page, '.attachment .problem', /^Room team has no file empty\.txt; it may have expired or been deleted/);
 }
 
 /** @param {Page} page */

@@ -62,6 +62,16 @@ async function onlyMarkdownIsFormattedAndKeepsItsNumbers(page) {
 }
 
 /** @param {Page} page */
+async function nothingJoinsReversesOrDropsDigits(page) {
+  const printed = await call(page, 'unescape', '10\\r20\\r\\n1\\b2 \u202e480');
+  assert.equal(await printed.locator('.text').innerText(), '10\n20\n1[U+0008]2 [U+202E]480');
+
+  const [paths, table] = ['\\\\server\\share and C:\\tmp\\_a', '| net |\n|-|\n| 100 | 119 |'];
+  const answer = await call(page, 'format', `${paths}\n\n${table}`);
+  assert.deepEqual(await answer.locator('p').allTextContents(), [paths, table]);
+}
+
+/** @param {Page} page */
 async function longAnswerKeepsItsEndAndSaysSo(page) {
   const answer = await call(page, 'count', 'all');
   const lines = Array.from({ length: 2_205 }, (_, line) => `${String(line).padStart(99, '0')}\n`);
@@ -74,6 +84,8 @@ async function longAnswerKeepsItsEndAndSaysSo(page) {
 /** @param {Page} page */
 async function invitationSaysThatItAddsNoUser(page) {
   await press(page, 'Invite');
+  await see(page, 'dialog', /They can read the past: the messages and files since.*unibus room rekey team/);
+  await picture(page, 'invite');
   await page.keyboard.type('Carol');
   await page.keyboard.press('Enter');
   await see(page, 'dialog .banner', /only for those who are users of the bus already.*no admin or a user is called Carol/);
@@ -114,6 +126,7 @@ await withBrowser(async (open) => {
   const page = await open(process.argv[2]);
   await messagesKeepEachCharacter(page);
   await onlyMarkdownIsFormattedAndKeepsItsNumbers(page);
+  await nothingJoinsReversesOrDropsDigits(page);
   await longAnswerKeepsItsEndAndSaysSo(page);
   await invitationSaysThatItAddsNoUser(page);
   await resultKeepsEachCharacter(page);

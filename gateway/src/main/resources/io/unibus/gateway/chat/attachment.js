@@ -33,7 +33,9 @@ function nameOf(piece) {
  */
 export async function download(room, piece) {
   const href =
-    piece.kind === 'file' ? (await room.files.link(piece.file.id)).url : URL.createObjectURL(new Blob(piece.chunks, { type: UNTYPED }));
+    piece.kind === 'file'
+      ? (await room.files.link(piece.file.id, nameOf(piece))).url
+      : URL.createObjectURL(new Blob(piece.chunks, { type: UNTYPED }));
   Object.assign(el('a', ''), { href, download: nameOf(piece) }).click();
   if (piece.kind === 'bytes') setTimeout(() => URL.revokeObjectURL(href), SAVE_MS);
 }
@@ -57,7 +59,7 @@ async function addPicture(room, piece, card) {
     if (!PICTURE_HINT.test(piece.type) && !PICTURE_HINT.test(nameOf(piece))) return;
     await untilVisible(card);
   }
-  const blob = piece.kind === 'file' ? await room.files.read(piece.file.id, MAX_PICTURE_BYTES) : new Blob(piece.chunks);
+  const blob = piece.kind === 'file' ? await room.files.read(piece.file.id, nameOf(piece), MAX_PICTURE_BYTES) : new Blob(piece.chunks);
   card.prepend((blob && (await picture(blob, nameOf(piece)))) ?? '');
 }
 

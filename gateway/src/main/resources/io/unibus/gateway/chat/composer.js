@@ -1,6 +1,7 @@
 // The input box. It says who will read the text, and keeps a draft for each audience, so that a private one never moves to the room.
 
 import { button, byId, el, fill } from './dom.js';
+import { draftFor, keepDraft } from './drafts.js';
 import { scrollToEnd } from './timeline.js';
 
 /** @import { Room } from './room.js' */
@@ -10,8 +11,6 @@ const INPUT_METHOD = 229;
 
 const draft = /** @type {HTMLTextAreaElement} */ (byId('draft'));
 const send = /** @type {HTMLButtonElement} */ (byId('send'));
-/** @type {Map<string, string>} */
-const drafts = new Map();
 let audience = '';
 /** @type {Room | undefined} */
 let current;
@@ -39,12 +38,8 @@ export function showComposer(room, isFeedOpen) {
   current = room;
   isConnected = isFeedOpen;
   const target = room?.target;
-  const next = JSON.stringify([room?.info.room_id, target?.endpoint, target?.service.name, target?.service.takes_jobs]);
-  if (next !== audience) {
-    drafts.set(audience, draft.value);
-    draft.value = drafts.get(next) ?? '';
-    audience = next;
-  }
+  audience = room?.audience ?? '';
+  if (draft.value !== draftFor(audience)) draft.value = draftFor(audience);
   byId('composer').hidden = byId('skip').hidden = !room?.isUsable || room.showsJobs;
   byId('composer').className = !target ? '' : target.service.takes_jobs ? 'aimed' : 'aimed private';
   send.disabled = !isFeedOpen || !(target || room?.isLoaded);
@@ -71,9 +66,11 @@ byId('composer').addEventListener('submit', (event) => {
   if (current.target) current.call(current.target, draft.value);
   else current.send(draft.value);
   draft.value = '';
+  keepDraft(audience, '');
   draft.focus();
   scrollToEnd();
 });
+draft.addEventListener('input', () => keepDraft(audience, draft.value));
 draft.addEventListener('keydown', (event) => {
   if (isComposing(event)) return;
   if (event.key === 'Escape' && !draft.value) leaveService(); // or the rest of a private sentence would go to the room

@@ -97,11 +97,22 @@ function onlyForUsers(name) {
 }
 
 /** @param {Room} room */
+function pastOfGuest({ info }) {
+  if (info.queue) return 'They can read the past: all jobs, results and messages that this queue still stores.';
+  const past = info.history ? 'the messages and files' : 'the stored files';
+  return `They can read the past: ${past} since the last change of the key. To hide those, first run “unibus room rekey ${info.subject}”.`;
+}
+
+/** @param {Room} room */
 export function invite(room) {
   const name = el('input', '');
   name.required = true;
   name.autocomplete = 'off';
-  const content = [el('label', '', 'Their name in this room', name), el('p', 'hint', 'You sign this name, and everybody here sees it.')];
+  const content = [
+    el('label', '', 'Their name in this room', name),
+    el('p', 'hint', 'You sign this name, and everybody here sees it.'),
+    el('p', '', pastOfGuest(room)),
+  ];
   open(`Invite to ${room.info.subject}`, content, el('button', 'primary', 'Create invitation'), async () => {
     /** @type {{ string: string, expires_at: string, adds_user: boolean }} */
     const made = await room.ask('members.invite', { name: name.value.trim() });

@@ -22,6 +22,17 @@ export function revealed(text) {
 }
 
 /**
+ * Returns running text that a browser cannot draw as other numbers: it would join 10 and 20 around a carriage return or a backspace,
+ * and reverse digits after an override. The result for the beginning of a text is the beginning of the result.
+ * @param {string} text
+ */
+export const legible = (text) =>
+  text
+    .replace(/\r$/, '')
+    .replace(/\r\n?/g, '\n')
+    .replace(/[^\P{Cc}\t\n]|[\u202d\u202e]/gu, codesOf);
+
+/**
  * Returns a text with a label for each shapeless character, and a sign on all white space but the one space between two words.
  * @param {string} text
  * @param {{ marksEachSpace?: boolean, before?: string, after?: string }} [options] a part of a text names the characters around it

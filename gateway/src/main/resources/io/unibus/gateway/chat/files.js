@@ -1,6 +1,6 @@
 // Sends, lists and reads the stored files of one room. Nothing here touches the document.
 
-import { GatewayError } from './gateway.js';
+import { GatewayError, pause } from './gateway.js';
 import { Poll } from './poll.js';
 
 /** @import { Gateway } from './gateway.js' */
@@ -10,6 +10,7 @@ import { Poll } from './poll.js';
 
 const LIST_MS = 60_000;
 const READ_MS = 120_000;
+const OUTAGE_POLL_MS = 500;
 
 /** A browser has six connections for all tabs, so uploads take turns, and so do pictures. */
 let uploading = Promise.resolve();
@@ -48,16 +49,28 @@ export class RoomFiles {
     this.#changed();
   }
 
-  /** @param {Upload} upload */
+  /**
+   * Waits out an outage of the bus, as a message does, and starts again if one comes in between.
+   * @param {Upload} upload
+   * @returns {Promise<void>}
+   */
   async #store(upload) {
+    const gateway = this.#gateway;
+    const { signal } = upload.stop;
+    /** @type {(stage: Upload['stage'], percent: number) => void} */
+    const report = (stage, percent) => {
+      Object.assign(upload, { stage, percent });
+      this.#changed();
+    };
+    report('waiting', 0);
+    while (!gateway.isOnBus && gateway.state === 'open' && !signal.aborted) await pause(OUTAGE_POLL_MS);
     try {
-      await this.#gateway.upload(this.#room.info.room_id, upload.file, upload.stop.signal, (stage, percent) => {
-        Object.assign(upload, { stage, percent });
-        this.#changed();
-      });
+      await gateway.upload(this.#room.info.room_id, upload.file, signal, report);
       this.uploads.delete(upload);
     } catch (thrown) {
-      upload.problem = GatewayError.of(thrown).message;
+      const { code, message } = GatewayError.of(thrown);
+      if (code === 'unreachable' && !gateway.isOnBus && gateway.state === 'open') return this.#store(upload);
+      upload.problem = message;
     }
     this.#changed();
   }
@@ -74,20 +87,29 @@ export class RoomFiles {
 
   /**
    * @param {string} id
+   * @param {string} name stands for the id in an error
    * @returns {Promise<{ url: string, size: number }>} an address that works once
    */
-  link(id) {
-    return this.#room.ask('files.link', { id });
+  link(id, name) {
+    const { room_id, subject } = this.#room.info;
+    return this.#room.ask('files.link', { id }).catch((thrown) => {
+      const { code, message } = GatewayError.of(thrown);
+      throw new GatewayError(
+        code,
+        message.replace(room_id, () => subject).replace(id, () => name),
+      );
+    });
   }
 
   /**
    * Returns the bytes of a file, unless it is too large. The size in its message may be false.
    * @param {string} id
+   * @param {string} name
    * @param {number} mostBytes
    */
-  read(id, mostBytes) {
+  read(id, name, mostBytes) {
     const blob = reading.then(async () => {
-      const { url, size } = await this.link(id);
+      const { url, size } = await this.link(id, name);
       if (size > mostBytes) return undefined;
       const response = await fetch(url, { signal: AbortSignal.timeout(READ_MS) });
       if (!response.ok) throw new Error((await response.json()).detail);

@@ -54,6 +54,8 @@ const lost = () => new GatewayError('gateway-lost', 'the page has lost unibus');
 export class Gateway {
   /** @type {FeedState} */
   state = 'connecting';
+  /** False while the gateway has no connection to a node. */
+  isOnBus = true;
   #feed = '';
   #lastId = 0;
   #lastEvent = 0;
@@ -147,6 +149,7 @@ export class Gateway {
     } else if (line.event) {
       if (line.event.number <= this.#lastEvent) return; // each feed begins with the events so far
       this.#lastEvent = line.event.number;
+      if (['connected', 'disconnected'].includes(line.event.kind)) this.isOnBus = line.event.kind === 'connected';
       this.#onEvent(line.event);
     } else if (line.open) {
       request?.onOpen?.();

@@ -1,7 +1,7 @@
 // Turns text into the tokens of marked, within limits. HTML is not parsed, so it stays text.
 
 /**
- * @typedef {{ tokens: Token[], align: string | null }} Cell
+ * @typedef {{ text: string, tokens: Token[], align: string | null }} Cell
  * @typedef {{ raw: string } & (
  *   { type: 'space' | 'hr' | 'br' | 'def' } | { type: 'paragraph' | 'blockquote' | 'strong' | 'em' | 'del', tokens: Token[] } |
  *   { type: 'heading', depth: number, tokens: Token[] } | { type: 'text', tokens?: Token[] } | { type: 'checkbox', checked: boolean } |

@@ -1,6 +1,7 @@
 // Builds the elements of Markdown tokens. It makes no element that loads anything.
 
 import { copyButton, el, scrollable } from './dom.js';
+import { legible } from './exact-text.js';
 
 /** @import { Cell, Token } from './markdown-parser.js' */
 
@@ -52,15 +53,15 @@ export function render(token) {
     case 'checkbox':
       return token.checked ? '☑ ' : '☐ ';
     case 'table':
-      return table(token.header, token.rows);
+      return hasAllCells(token) ? table(token.header, token.rows) : el('p', 'source', token.raw);
     case 'link':
       return link(token.href, renderAll(token.tokens)) ?? token.raw;
     case 'image':
       return link(token.href, [`Picture: ${token.text || token.href}`]) ?? token.raw;
     case 'text':
       return token.tokens ? el('span', '', ...renderAll(token.tokens)) : token.raw;
-    case 'escape':
-      return token.text;
+    case 'escape': // its backslash may be that of a path
+      return token.raw;
     case 'space':
       return '';
     default:
@@ -87,6 +88,15 @@ function link(address, label) {
 }
 
 /**
+ * Returns false if the parser has dropped cells, as it does with those beyond the header.
+ * @param {{ raw: string, header: Cell[], rows: Cell[][] }} token
+ */
+function hasAllCells({ raw, header, rows }) {
+  const contentOf = (/** @type {string} */ text) => text.replace(/[\s|:\\-]/g, '');
+  return contentOf(raw) === contentOf([header, ...rows].flatMap((cells) => cells.map((cell) => cell.text)).join(''));
+}
+
+/**
  * @param {Cell[]} header
  * @param {Cell[][]} rows
  */
@@ -108,5 +118,5 @@ export function codeBlock(code, caption) {
     el('span', 'hint', caption),
     copyButton(() => code, 'Copy the code'),
   );
-  return el('div', 'code', bar, scrollable(el('pre', '', el('code', '', code)), 'Code'));
+  return el('div', 'code', bar, scrollable(el('pre', '', el('code', '', legible(code))), 'Code'));
 }

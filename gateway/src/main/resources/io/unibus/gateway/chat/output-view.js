@@ -1,6 +1,7 @@
 // Shows the live output of a job as plain text, and follows its end unless the reader has scrolled up.
 
 import { byId, el, fill, place, rowOf } from './dom.js';
+import { legible } from './exact-text.js';
 
 /** @import { Output, Passage } from './output.js' */
 
@@ -26,6 +27,7 @@ export function showOutput(output) {
 function passageRow(passage) {
   const row = rowOf(passage, () => el('p', passage.isMark ? 'break' : 'source', ''));
   const text = /** @type {Text} */ (row.firstChild);
-  if (text.length < passage.text.length) text.appendData(passage.text.slice(text.length));
+  const wanted = legible(passage.text);
+  if (text.length < wanted.length) text.appendData(wanted.slice(text.length));
   return row;
 }

@@ -11,8 +11,12 @@ const OUTAGES = {
   displaced: ['The chat is open in too many tabs.', 'Reload to go on in this one.'],
   unauthorized: ['This browser is not let in.', 'Run unibus chat or unibus dev, and open the link that it prints.'],
   'link-used': ['This link has been used.', 'It works once. If that was not you, end its command now. Start it again for a new link.'],
-  bus: ['The connection to the bus is lost.', 'Reconnecting. What you send waits until then.'],
+  bus: ['The connection to the bus is lost.', 'Reconnecting. Messages and files wait until then.'],
 };
+
+/** A node does not tell which rooms somebody was in. */
+const NO_ROOMS =
+  'You are in no room. If you were in one, you have been removed or it was deleted: ask its owner for an invitation. To make a room, run “unibus room create SUBJECT”.';
 
 /** @type {Record<string, string>} */
 const MEANINGS = {
@@ -110,8 +114,9 @@ function span(millis) {
 /**
  * @param {Room | undefined} room
  * @param {boolean} hasNoRooms
+ * @param {boolean} isOnBus
  */
-export function showHead(room, hasNoRooms) {
+export function showHead(room, hasNoRooms, isOnBus) {
   fill(byId('subject'), room?.info.subject, () => [room?.info.subject ?? 'unibus chat']);
   const verified = room?.isOpen && room.isUsable ? room.info : undefined;
   fill(byId('traits'), [verified, room?.problem], () => [
@@ -122,7 +127,7 @@ export function showHead(room, hasNoRooms) {
     verified && (verified.queue ? ' · queue' : verified.history ? ` · keeps ${span(verified.history.max_age_ms)}` : ' · no history'),
     verified && room?.problem && el('span', 'caution', ` · ⚠ ${room.problem}`),
   ]);
-  const words = startOf(room, hasNoRooms);
+  const words = startOf(room, hasNoRooms, isOnBus);
   fill(byId('start'), [room?.info.room_id, words], () => [
     el('p', '', words),
     room && !room.isAccepted && !room.hasLeft && !room.alarm && button('primary', 'Join this room', () => room.accept()),
@@ -133,10 +138,10 @@ export function showHead(room, hasNoRooms) {
  * Returns what stands above the first message.
  * @param {Room | undefined} room
  * @param {boolean} hasNoRooms
+ * @param {boolean} isOnBus
  */
-function startOf(room, hasNoRooms) {
-  if (!room)
-    return hasNoRooms ? 'You are in no room yet. Make one with “unibus room create SUBJECT”, or join with an invitation string.' : '';
+function startOf(room, hasNoRooms, isOnBus) {
+  if (!room) return hasNoRooms ? NO_ROOMS : '';
   if (room.alarm) return room.messages.length > 0 ? 'These messages were verified before the alarm.' : '';
   if (room.hasLeft) return 'You are no longer in this room.';
   if (!room.isAccepted) {
@@ -145,6 +150,7 @@ function startOf(room, hasNoRooms) {
     const name = members.find((member) => member.endpoint === author)?.name ?? 'Somebody';
     return author ? `${name} has invited you, signing with the key ${author}.` : 'You are listed in this room. Nobody has signed that.';
   }
+  if (!room.isLoaded && !isOnBus) return 'This room cannot be read while no node answers. It opens by itself when the connection is back.';
   if (!room.isLoaded) return room.problem ? `This room does not open yet: ${room.problem}` : 'Opening…';
   if (room.hasOlder) return 'Loading older messages…';
   return room.info.history ? 'This is the beginning of what you can read here.' : 'You see what is said while this page is open.';

@@ -1,6 +1,7 @@
 // Shows a text, also while it grows.
 
 import { button, copyButton, counted, el, fill } from './dom.js';
+import { legible } from './exact-text.js';
 import { render } from './markdown.js';
 import { parse } from './markdown-parser.js';
 import { styledText } from './styled-text.js';
@@ -66,7 +67,7 @@ export class TextView {
   /** Keeps the blocks that have not changed, so that selection and focus stay there. */
   #draw() {
     const start = performance.now();
-    const text = this.#text.slice(0, this.#shownCharacters);
+    const text = legible(this.#text.slice(0, this.#shownCharacters));
     const blocks = (this.format === 'markdown' && !this.#isSource && parse(text)) || [text];
     const slots = [...this.#body.children];
     for (const unused of slots.slice(blocks.length)) unused.remove();
@@ -75,7 +76,7 @@ export class TextView {
       fill(slot, block, () => [typeof block === 'string' ? this.#asWritten(block) : render(block)]);
     });
     this.#toggle.ariaPressed = String(this.#isSource);
-    this.#more.hidden = text.length === this.#text.length;
+    this.#more.hidden = this.#text.length <= this.#shownCharacters;
     this.#more.textContent = this.#more.hidden ? '' : `Show all ${counted(this.#text.length, 'character')}`;
     this.#isDue = false;
     this.#restsUntil = performance.now() + REST_FACTOR * (performance.now() - start);

@@ -11,7 +11,9 @@ const NEAR_PX = 80;
 const GROUP_MS = 5 * 60_000;
 const DAY = new Intl.DateTimeFormat(undefined, { dateStyle: 'full' });
 const OUTGOING = { sending: 'sending…', sent: '✓ sent', stored: '✓ stored', failed: '✕ not sent', unknown: '? perhaps not sent' };
-const CALLS = { running: 'answering…', done: '✓ done', stopped: 'stopped', failed: '✕ failed' };
+/** A shorter pause belongs to an answer. */
+const SILENCE_MS = 3_000;
+const CALLS = { done: '✓ done', stopped: 'stopped', failed: '✕ failed' };
 
 const scroller = byId('scroller');
 const list = byId('timeline');
@@ -53,8 +55,33 @@ function outgoingRow(room, sent, me) {
     textView('message', sent.text),
     el('span', 'state', OUTGOING[sent.state]),
     sent.problem && el('p', 'problem', sent.problem),
+    sent.problem && unsentActions(room, sent),
   ]);
   return row;
+}
+
+/**
+ * @param {Room} room
+ * @param {Outgoing} unsent
+ */
+function unsentActions(room, unsent) {
+  /** @type {(text: string, action: 'edit' | 'dismiss') => HTMLElement} */
+  const choice = (text, action) =>
+    button('link', text, () => {
+      room[action](unsent);
+      byId('draft').focus();
+    });
+  return el('div', 'remedies', choice('Edit', 'edit'), choice('Dismiss', 'dismiss'));
+}
+
+/** @param {Call} call */
+function stateOf({ state, at, heardAt, target }) {
+  if (state !== 'running') return CALLS[state];
+  const silence = Date.now() - (heardAt ?? at);
+  if (silence < SILENCE_MS) return heardAt ? 'answering…' : 'waiting…';
+  const seconds = Math.floor(silence / 1_000);
+  const span = seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
+  return heardAt ? `last output ${span} ago` : `no ${target.service.takes_jobs ? 'result' : 'output'} for ${span}`;
 }
 
 /**
@@ -92,9 +119,11 @@ function callRow(room, call) {
   fill(head, [call.state, call.jobId], () => [
     el('code', 'name', service.name),
     el('span', 'hint', ...(service.takes_jobs ? [job()] : ['of ', el('bdi', '', room.nameOf(endpoint)), ' · private'])),
-    el('span', 'state', CALLS[call.state]),
+    el('span', 'state'),
     isRunning && button('', service.takes_jobs ? 'Stop waiting' : 'Stop', () => call.stop.abort()),
   ]);
+  const state = stateOf(call);
+  fill(/** @type {Element} */ (head.querySelector('.state')), state, () => [state]);
   showAnswer(answer, room, call);
   fill(problem, call.problem, () => [call.problem]);
   return row;
@@ -109,7 +138,7 @@ function dayRow(at) {
 }
 
 /**
- * Returns the rows in order. Messages keep that of the room; the rest goes between them by its time.
+ * Returns the rows in order. Messages keep that of the room; the rest goes between them by its time, and what is on its way comes last.
  * @param {Room} room
  * @param {string} me
  */
@@ -117,6 +146,7 @@ function arrange(room, me) {
   const others = [
     ...room.notices.map((notice) => ({ at: notice.at, row: noticeRow(room, notice) })),
     ...room.calls.map((call) => ({ at: call.at, row: callRow(room, call) })),
+    ...room.outgoing.filter((sent) => sent.problem).map((unsent) => ({ at: unsent.at, row: outgoingRow(room, unsent, me) })),
   ].sort((a, b) => a.at - b.at);
   /** @type {Set<HTMLElement>} a day that comes again, from a wrong clock, is named once */
   const arranged = new Set();
@@ -137,7 +167,8 @@ function arrange(room, me) {
     arranged.add(row);
     previous = message;
   }
-  return [...arranged, ...others.map((other) => other.row), ...room.outgoing.map((sent) => outgoingRow(room, sent, me))];
+  const underWay = room.outgoing.filter((sent) => !sent.problem);
+  return [...arranged, ...others.map((other) => other.row), ...underWay.map((sent) => outgoingRow(room, sent, me))];
 }
 
 /**

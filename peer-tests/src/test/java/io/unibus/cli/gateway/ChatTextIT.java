@@ -21,6 +21,7 @@ class ChatTextIT {
             scene.bob.serve(
                     "print", call -> call.send(MessageType.BYTES, call.text().getBytes(UTF_8)));
             scene.bob.serve("format", call -> call.send(MARKDOWN, call.text().getBytes(UTF_8)));
+            scene.bob.serve("unescape", call -> call.send(call.text().translateEscapes()));
             scene.bob.serve("count", call -> {
                 for (int line = 0; line < 2_205; line++) {
                     call.send(MessageType.BYTES, "%099d\n".formatted(line).getBytes(UTF_8));
