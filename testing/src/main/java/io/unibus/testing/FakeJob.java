@@ -64,6 +64,7 @@ public final class FakeJob implements IncomingJob {
     private JobRequest options = JobRequest.to("test");
     private Optional<Instant> tick = Optional.empty();
     private int attempt = 1;
+    private boolean isLastAttempt;
     private Endpoint submitter;
     private MemberName submitterName = MemberName.of("alice");
     private volatile CallPart result = EMPTY;
@@ -116,6 +117,13 @@ public final class FakeJob implements IncomingJob {
                 : content;
     }
 
+    /** Creates the job of a submission. */
+    static FakeJob of(JobRequest request) {
+        FakeJob job = new FakeJob(request.content());
+        job.options = request;
+        return job;
+    }
+
     private static String randomId() {
         return UUID.randomUUID().toString().replace("-", "");
     }
@@ -140,6 +148,11 @@ public final class FakeJob implements IncomingJob {
     @Override
     public int attempt() {
         return attempt;
+    }
+
+    @Override
+    public boolean isLastAttempt() {
+        return isLastAttempt;
     }
 
     /** Sets the submitter's name, which is {@code alice} by default. */
@@ -297,11 +310,13 @@ public final class FakeJob implements IncomingJob {
     }
 
     private synchronized void noteFailure(Exception thrown) {
-        hasFailed = FakeChildren.isPermanent(thrown)
+        hasFailed = isLastAttempt
+                || FakeChildren.isPermanent(thrown)
                 || stepRun.advice().filter(RunAdvice::isFinal).isPresent();
     }
 
-    private synchronized boolean hasFailed() {
+    /** Returns whether the last run has failed for good. */
+    synchronized boolean hasFailed() {
         return hasFailed;
     }
 
@@ -527,7 +542,15 @@ public final class FakeJob implements IncomingJob {
         return child;
     }
 
-    private Optional<JobResult> runAsChild(int number) throws Exception {
+    /** Runs one attempt of a submitted job with the handlers of its queue, and returns empty if the job stays open. */
+    Optional<JobResult> runInQueue(Map<String, JobHandler> handlers, int number, boolean isLast) throws Exception {
+        childHandlers.clear();
+        childHandlers.putAll(handlers);
+        isLastAttempt = isLast;
+        return runUnlessWaiting(number);
+    }
+
+    private Optional<JobResult> runUnlessWaiting(int number) throws Exception {
         JobHandler handler = childHandlers.get(service());
         try {
             return handler == null
@@ -535,6 +558,12 @@ public final class FakeJob implements IncomingJob {
                     : Optional.of(new JobResult(WORKER, number, attempt(number).run(handler)));
         } catch (EndlessWaitException e) {
             return Optional.empty();
+        }
+    }
+
+    private Optional<JobResult> runAsChild(int number) throws Exception {
+        try {
+            return runUnlessWaiting(number);
         } catch (Exception e) {
             throw hasFailed()
                     ? JobFailureException.permanent(FakeChildren.codeOf(e), String.valueOf(e.getMessage()))

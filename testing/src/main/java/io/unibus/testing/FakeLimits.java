@@ -29,6 +29,11 @@ final class FakeLimits {
         JobRequest.to("test").delay(delay); // checks the delay
     }
 
+    static UnsupportedOperationException unsupported(String method) {
+        return new UnsupportedOperationException("a FakeQueue does not support " + method
+                + ", since it only records and runs jobs: test this with the queue of a TestBus");
+    }
+
     /** Returns a copy of a signal, a value or a part of live output. */
     static byte[] copyOfSmall(String what, byte[] bytes) {
         if (bytes.length > QueueLimits.MAX_SMALL_BYTES) {

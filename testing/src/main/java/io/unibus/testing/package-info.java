@@ -1,4 +1,4 @@
-/** Tests of bots: {@link io.unibus.testing.TestBus} gives them a real node, and the fakes run a handler without one. */
+/** Tests of bots: {@link io.unibus.testing.TestBus} gives them a real node, and the fakes run handlers and take jobs without one. */
 @NullMarked
 package io.unibus.testing;
 

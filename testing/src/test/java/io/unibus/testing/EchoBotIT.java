@@ -8,10 +8,12 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.client.job.ChildJob;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,24 @@ final class EchoBotIT {
         FakeJob job = new FakeJob("tides").signal("approve", "yes");
         job.childHandler("read", child -> child.reply("All about " + child.text()));
         assertEquals("All about tides", job.run(Bot::publish).text());
+    }
+
+    static void signUp(JobQueue jobs, String address) {
+        jobs.submit(JobRequest.to("mail").text(address).key("welcome-" + address));
+    }
+
+    @Test
+    void welcomesEachCustomerOnce() throws Exception {
+        FakeQueue jobs = new FakeQueue();
+        List<String> mails = new ArrayList<>();
+        jobs.work("mail", job -> mails.add(job.text()));
+
+        signUp(jobs, "ada@example.com");
+        signUp(jobs, "ada@example.com");
+        assertEquals(1, jobs.submitted().size());
+
+        jobs.drain();
+        assertEquals(List.of("ada@example.com"), mails);
     }
 
     @Test
