@@ -1,5 +1,7 @@
 """Tasks with Django, SQLAlchemy and mypy, which the package does not depend on."""
 
+# mypy: disable-error-code="import-untyped"
+
 import asyncio
 import contextlib
 import subprocess
@@ -60,7 +62,7 @@ class CommitTest(unittest.TestCase):
             with transaction.atomic("other"):
                 note.on_commit("other").submit("other")
             with self.assertRaises(TypeError):
-                note.submit_on_commit(7)  # type: ignore[arg-type]
+                note.submit_on_commit(7)
             self.assertEqual(self.notes(), ["at once", "other"])
         with failing(), transaction.atomic():
             note.submit_on_commit("rolled back")

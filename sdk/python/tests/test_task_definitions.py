@@ -1,5 +1,7 @@
 """What a task takes and refuses, without a node."""
 
+# mypy: allow-untyped-decorators
+
 import enum
 import json
 import uuid
