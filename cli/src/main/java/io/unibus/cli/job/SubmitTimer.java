@@ -1,11 +1,13 @@
 package io.unibus.cli.job;
 
-import io.unibus.client.internal.relay.WriteGate;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.job.JobQueue;
 import io.unibus.gateway.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Bounds a submission together with the connection that it needs first. */
@@ -13,23 +15,28 @@ final class SubmitTimer {
     private SubmitTimer() {}
 
     /**
-     * Runs a command on a thread of its own, and throws if it has not stored its job in time. The error says whether it may yet be stored.
+     * Connects on a thread of its own, and submits with the time that is left.
      *
-     * @param command gets the action with which it reports that the job is stored
+     * @param connection runs an action with the queue
+     * @param submission gets the queue and its time-out
+     * @throws UnreachableException when the connection takes the whole time. Nothing is submitted then.
      */
-    static void run(Duration limit, Consumer<Runnable> command) {
-        WriteGate gate = new WriteGate();
+    static void run(Duration limit, Consumer<Consumer<JobQueue>> connection, BiConsumer<JobQueue, Duration> submission) {
+        long start = System.nanoTime();
         CompletableFuture<Boolean> isInTime =
                 new CompletableFuture<Boolean>().completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);
-        CompletableFuture<Boolean> ended = CompletableFuture.supplyAsync(
-                        () -> gate.guard(() -> {
-                            command.accept(() -> isInTime.complete(true));
-                            return true;
-                        }),
-                        task -> DaemonThreads.start("submit", task))
+        Consumer<JobQueue> whenConnected = jobs -> {
+            if (isInTime.complete(true)) {
+                long left = limit.minusNanos(System.nanoTime() - start).toMillis();
+                submission.accept(jobs, Duration.ofMillis(Math.max(1, left)));
+            }
+        };
+        CompletableFuture<?> ended = CompletableFuture.runAsync(
+                        () -> connection.accept(whenConnected), task -> DaemonThreads.start("submit", task))
                 .whenComplete((done, failure) -> isInTime.complete(true));
         if (!isInTime.join()) {
-            throw gate.expire();
+            throw new UnreachableException("the job was not sent within its time-out, since no node has answered:"
+                    + " check the node with `unibus status`, and submit again");
         }
         try {
             ended.join();
