@@ -87,6 +87,16 @@ final class QueueAdminTest {
     }
 
     @Test
+    void totalThatAnotherServiceFillsIsNamed() {
+        work(ServiceOffer.named("other").totalConcurrency(1), LONG);
+        scene.submit(JobRequest.to("other"));
+        world.time.pass(MOMENT);
+        work(OFFER.totalConcurrency(1), LONG);
+
+        assertThat(reasonOf(scene.submit(JOB))).endsWith("which may fill their total concurrency");
+    }
+
+    @Test
     void jobBehindItsGroupSaysSoAndHasNoAge() {
         JobHandle first = scene.submit(JOB.group("chat").delay(LONG));
 

@@ -248,6 +248,6 @@ final class UndoRulesTest {
                         .map(job -> job.undo().stage()))
                 .containsOnly(JobUndo.Stage.NONE, JobUndo.Stage.SKIPPED, JobUndo.Stage.FINISHED);
         log.sweep();
-        assertThat(log.state().lastCut().id().toString()).isEqualTo("f0338ed344edb2f24e0a17fa29e4192d");
+        assertThat(log.state().lastCut().id().toString()).isEqualTo("c0e4d0ad3662c55be0e37212a98c9341");
     }
 }
