@@ -13,9 +13,11 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
+import org.springframework.scheduling.annotation.EnableScheduling;
 
 /** A service that takes orders over HTTP, and books each one in a job. */
 @SpringBootApplication
+@EnableScheduling
 public class Shop {
     public static void main(String[] args) {
         SpringApplication.run(Shop.class, args);

@@ -12,17 +12,20 @@ class Workers implements SmartLifecycle {
     private final UnibusClient bus;
     private final JobQueue jobs;
     private final Fulfilment fulfilment;
+    private final Refunds refunds;
     private volatile boolean running;
 
-    Workers(UnibusClient bus, JobQueue jobs, Fulfilment fulfilment) {
+    Workers(UnibusClient bus, JobQueue jobs, Fulfilment fulfilment, Refunds refunds) {
         this.bus = bus;
         this.jobs = jobs;
         this.fulfilment = fulfilment;
+        this.refunds = refunds;
     }
 
     @Override
     public void start() {
         jobs.work(ServiceOffer.named("fulfil").concurrency(8), fulfilment::fulfil);
+        jobs.work("refund", refunds::pay);
         running = true;
     }
 

@@ -72,7 +72,7 @@ final class SpringExampleIT {
                 tools.featureOf(newest) >= FIRST_WITH_VIRTUAL_THREADS, "this test needs a JDK of version 21 or newer");
         Path example = sources.resolve("client/examples/spring");
         assertThat(InstalledLibrary.from(sources, tools).maven(example, "package"))
-                .contains("Tests run: 2, Failures: 0, Errors: 0, Skipped: 0");
+                .contains("Tests run: 5, Failures: 0, Errors: 0, Skipped: 0");
         PostgresServer database = PostgresServer.start(scenario);
         Cluster cluster = scenario.aCluster().withNodes(3).secured().start().awaitReady();
         cluster.awaitReplicas(3);
