@@ -68,6 +68,8 @@
         <include>sdk/*/README.md</include>
         <include>sdk/*/examples/*</include>
         <include>sdk/*/examples/agents/*</include>
+        <include>sdk/python/examples/shop/*.py</include>
+        <include>sdk/python/examples/shop/README.md</include>
       </includes>
       <excludes>
         <exclude>README.md</exclude>

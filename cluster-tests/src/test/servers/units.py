@@ -39,9 +39,19 @@ class ForegroundUnit:
     def reload(self) -> None:
         self._process.send_signal(signal.SIGHUP)
 
+    def kill(self) -> None:
+        self._process.kill()
+        self._process.wait(HANG_SECONDS)
+
     def stop(self) -> None:
+        self.terminate()
+        self.await_exit()
+
+    def terminate(self) -> None:
         assert self._process.poll() is None, f"{self.name} has exited by itself with {self._process.returncode}"
         self._kill(self._process.pid, signal.SIGTERM)
+
+    def await_exit(self) -> None:
         assert self._process.wait(HANG_SECONDS) == self._exit_code, f"{self.name} has exited with {self._process.returncode}"
 
 

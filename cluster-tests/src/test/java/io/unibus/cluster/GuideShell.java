@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The shell of somebody who follows the guides, with a directory, a node and a profile of its own. */
 final class GuideShell {
@@ -27,12 +28,17 @@ final class GuideShell {
         this.scenario = scenario;
     }
 
-    /** Returns the first block of code in a guide that has this language and contains the text. */
-    static String block(String page, String language, String text) {
+    /** Returns the blocks of code in a guide that have this language. */
+    static Stream<String> blocks(String page, String language) {
         return Pattern.compile("(?s)```" + language + "\n(.*?)```")
                 .matcher(read(Unibus.root().resolve("docs/guides/" + page)))
                 .results()
-                .map(match -> match.group(1))
+                .map(match -> match.group(1));
+    }
+
+    /** Returns the first block of code in a guide that has this language and contains the text. */
+    static String block(String page, String language, String text) {
+        return blocks(page, language)
                 .filter(code -> code.contains(text))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(page + " has no example with " + text));
@@ -78,7 +84,7 @@ final class GuideShell {
         started.clear();
     }
 
-    private ProcessBuilder shell(String commands) {
+    ProcessBuilder shell(String commands) {
         ProcessBuilder shell = new SdkTools(scenario).builder(List.of("bash", "-euo", "pipefail", "-c", commands));
         shell.environment().put("XDG_CONFIG_HOME", home().resolve("config").toString());
         shell.environment().putAll(variables);
