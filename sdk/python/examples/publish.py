@@ -1,28 +1,19 @@
-import asyncio
-
 import unibus
 
-
-async def translate(job: unibus.IncomingJob) -> str:
-    return job.text.upper()  # stands for a slow call to a model
+app = unibus.App("team.jobs")
 
 
-async def publish(job: unibus.IncomingJob) -> str:
-    children = await job.spawn_all("words", [unibus.JobRequest("translate", word) for word in job.text.split()])
-    draft = " ".join(result.text for result in await job.join(children))
+@app.task(retry_for="1h", rate_limit="100/m")
+async def translate(word: str) -> str:
+    return word.upper()  # stands for a slow call to a model
+
+
+@app.task(bind=True)
+async def publish(job: unibus.IncomingJob, text: str) -> str:
+    children = await translate.spawn_all(job, [{"word": word} for word in text.split()])
+    draft = " ".join(await children.results())
     answer = await job.ask("approve", f"Publish {draft}?", choices=["Yes", "No"], timeout=3 * 86400)
     if not answer or answer.text != "Yes":
         return "declined"
     await job.step("post", lambda: print(draft, flush=True))  # stands for a post to your site
     return draft
-
-
-async def main() -> None:
-    async with unibus.connect() as bus:
-        queue = await bus.room("team.jobs")
-        await queue.work("translate", translate)
-        await queue.work("publish", publish)
-        await bus.run(drain=30)
-
-
-asyncio.run(main())

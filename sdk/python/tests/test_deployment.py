@@ -113,7 +113,7 @@ class RestartTest(BusTest):
         launcher = script('echo $$ >"$0.pid"; rm "$0.broken" 2>/dev/null && exit 78; exec unibus "$@"')
         fastapi = mock.Mock()
         fastapi.FastAPI().post.return_value = lambda route: route
-        guide = Guide("web-servers.md")
+        guide = Guide("server-connections.md")
         code = guide.example("lifespan").replace("team.jobs", queue.id).replace("connect(", f"connect(executable={str(launcher)!r}, ")
         with mock.patch.dict(sys.modules, fastapi=fastapi):
             exec(code, server := guide.variables)
@@ -124,21 +124,6 @@ class RestartTest(BusTest):
                 await eventually(lambda: str(logs.output).count("starting another gateway") == 2)
                 self.assertEqual(await server["report"](12), {"week": 12})
             self.assertEqual(str(logs.output).count("connected again"), 1)
-
-    @asynchronous
-    async def test_web_server_of_the_guide_keeps_its_users_apart(self) -> None:
-        queue, _ = await self.shared_room(queue=True)
-        app = mock.Mock(state=mock.Mock(queue=queue))
-        app.get.return_value = app.post.return_value = lambda route: route
-        guide = Guide("web-servers.md", app=app, fastapi=mock.Mock(HTTPException=LookupError), logged_in_user=None)
-        chat, reply = await guide.handler("chat"), await guide.handler("reply")
-        async with queue.work("agent", unibus.in_thread(lambda job: job.text)):
-            job = await chat("secret", "anna")
-            await (await queue.job(job)).result()
-        self.assertEqual(await reply(job, "anna"), "secret")
-        for guess in job, job[:6], "0" * len(job), "?":
-            with self.assertRaisesRegex(LookupError, "404"):
-                await reply(guess, "ben")
 
 
 class WaitTest(BusTest):

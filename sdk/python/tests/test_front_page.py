@@ -13,14 +13,14 @@ class FrontPageTest(BusTest):
         queue = await self.alice.create_room(queue=True)
         await queue.invite(self.bob.endpoint)  # the program has his profile
         source = (ROOT / "examples/publish.py").read_text().replace("team.jobs", queue.id)
-        async with program("-c", source) as worker:
+        async with program("-c", source + "app.run()") as worker:
             for answer, expected in ("yes", "GOOD MORNING"), ("no", "declined"):
-                job = await (await self.bob.room(queue.id)).submit("publish", "good morning")
+                job = await (await self.bob.room(queue.id)).submit("publish", json={"text": "good morning"})
                 while not (question := await job.question()):  # noqa: ASYNC110
                     await asyncio.sleep(0.02)
                 self.assertEqual(question.text, "Publish GOOD MORNING?")
                 with self.assertRaises(unibus.UnibusError):
                     await job.answer("yes")
                 await (await queue.job(job.id)).answer(answer)
-                self.assertEqual((await job.result()).text, expected)
+                self.assertEqual((await job.result()).json(), expected)
             self.assertEqual(await next_line(worker), "GOOD MORNING")

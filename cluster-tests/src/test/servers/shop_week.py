@@ -132,7 +132,8 @@ class Week:
         """Skips the pauses of one webhook until it has failed more often than a job may by default."""
         (found,) = self._queue.search_jobs(service="webhook", key="shipped-early")
         job = self._queue.job(found.id)
-        wait_until("many attempts", lambda: not job.run_now() and job.info().attempts > DEFAULT_ATTEMPTS + 1)
+        while job.info().attempts <= DEFAULT_ATTEMPTS + 1:
+            wait_until("the webhook's next pause", job.run_now)
         self._providers.webhooks_fail = False
 
         def have_all_arrived() -> bool:

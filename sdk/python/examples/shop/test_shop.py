@@ -1,5 +1,6 @@
 """Tests the shop on a fake queue, with no node. Run them with `python3 -m unittest`."""
 
+import contextlib
 import os
 import tempfile
 import unittest
@@ -21,11 +22,13 @@ def http_error(status: int) -> HTTPError:
 
 class ShopTest(unittest.TestCase):
     def setUp(self) -> None:
-        directory = self.enterContext(tempfile.TemporaryDirectory())
-        self.enterContext(mock.patch.dict(os.environ, SHOP_DATABASE=f"{directory}/shop.db"))
+        stack = contextlib.ExitStack()
+        self.addCleanup(stack.close)
+        directory = stack.enter_context(tempfile.TemporaryDirectory())
+        stack.enter_context(mock.patch.dict(os.environ, SHOP_DATABASE=f"{directory}/shop.db"))
         database.create_tables()
-        self.post = self.enterContext(mock.patch("providers.post"))
-        self.queue = self.enterContext(FakeQueue(tasks.app))
+        self.post = stack.enter_context(mock.patch("providers.post"))
+        self.queue = stack.enter_context(FakeQueue(tasks.app))
         self.client = web.site.test_client()
 
     def posted(self) -> list[str]:
@@ -115,6 +118,11 @@ class ShopTest(unittest.TestCase):
     def test_import_adds_each_row(self) -> None:
         self.assertEqual(tasks.import_stock.submit(csv="tea,2\n" * 250).result(), 250)
         self.assertEqual(self.rows("select id, stock from products"), [("tea", 500)])
+
+    def test_batch_that_runs_again_after_a_crash_adds_nothing(self) -> None:
+        for _ in range(2):
+            tasks.import_batch(mock.Mock(id="same job"), rows=["tea,2"])
+        self.assertEqual(self.rows("select id, stock from products"), [("tea", 2)])
 
     def test_webhook_outlasts_a_long_outage(self) -> None:
         self.post.side_effect = [http_error(503)] * 20 + [None]

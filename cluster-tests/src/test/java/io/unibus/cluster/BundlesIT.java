@@ -26,18 +26,6 @@ final class BundlesIT {
             asyncio.run(main())
             """;
 
-    private static final String NODE_WORKER = """
-            import { connect } from 'unibus';
-            const bus = await connect();
-            const queue = await bus.room('team.jobs');
-            await queue.work('publish', async (job) => {
-              const draft = await job.step('draft', () => job.text.toUpperCase());
-              const answer = await job.ask('approve', `Publish ${draft}?`, { choices: ['Yes', 'No'] });
-              return `${draft}, approved by ${answer.senderName}`;
-            });
-            await bus.run({ drainMs: 30_000 });
-            """;
-
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -67,21 +55,20 @@ final class BundlesIT {
                     .contains("Main source: " + source);
         }
 
-        String worker = GuideShell.block("tutorial.md", "python", "job.ask");
-        approveFirstJob(project, "worker.py", worker, "../site/bin/unibus dev -- python");
-        approveFirstJob(project, "worker.mjs", NODE_WORKER, "../node_modules/.bin/unibus dev -- node");
+        approveFirstJob(project, "tasks.py", GuideShell.block("tutorial.md", "python", "job.ask"), "../site/bin/unibus");
+        approveFirstJob(project, "tasks.mts", GuideShell.block("tutorial.md", "ts", "job.ask"), "../node_modules/.bin/unibus");
     }
 
     /** Runs one file in an empty directory, and clicks its job to the end. */
-    private void approveFirstJob(Path project, String file, String worker, String command) throws Exception {
+    private void approveFirstJob(Path project, String file, String tasks, String command) throws Exception {
         BrowserScript clicks = BrowserScript.install(Path.of("src/test/browser/first-job.mjs"));
         Path empty = Files.createTempDirectory(project, "first job");
-        Files.writeString(empty.resolve(file), worker);
+        Files.writeString(empty.resolve(file), tasks);
         DevRun dev = DevRun.start(
                 scenario,
-                shellWithoutJava(project, "exec " + command + " " + file).directory(empty.toFile()));
+                shellWithoutJava(project, "exec %1$s dev -- %1$s work %2$s".formatted(command, file)).directory(empty.toFile()));
 
-        clicks.run(dev.awaitLink(), System.getProperty("user.name"));
+        clicks.run(dev.awaitLink());
 
         dev.stop();
         Await.until(

@@ -17,7 +17,7 @@ final class ExampleShopIT {
         Path python = SdkTools.pinned("SERVER_TEST_TOOLS", "python3");
         String host = LoopbackNetwork.unused().host(1);
         GuideShell shell = new GuideShell(scenario);
-        shell.joinNewBus();
+        shell.joinNewBus("--bus-auth", "enforce");
 
         new SdkTools(scenario).run(shell.shell("mkdir shop; cd shop; exec '%s' '%s' %s".formatted(python, DRIVER, host)));
     }

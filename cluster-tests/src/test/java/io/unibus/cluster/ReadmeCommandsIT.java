@@ -38,11 +38,11 @@ final class ReadmeCommandsIT {
         type("bin/unibus invite --name alice --admin | bin/unibus join");
 
         String commands = Readme.blockWith("job answer")
-                .replace("python3", "'" + SdkTools.pinned("python3") + "'")
+                .replace("$PWD/bin:", "$PWD/bin:'" + SdkTools.pinned("python3").getParent() + "':")
                 .replace("# in a terminal of its own", ">/dev/null & trap 'kill $!; wait' EXIT")
                 .replaceAll("(.*)# after a moment.*", "until $1 | grep Publish; do sleep 1; done");
 
-        assertThat(type(commands).strip()).contains("Publish GOOD MORNING?").endsWith("GOOD MORNING");
+        assertThat(type(commands).strip()).contains("Publish GOOD MORNING?").endsWith("\"GOOD MORNING\"");
     }
 
     @Test

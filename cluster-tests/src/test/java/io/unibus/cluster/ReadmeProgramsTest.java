@@ -43,6 +43,24 @@ final class ReadmeProgramsTest {
     }
 
     @Test
+    void theReadmeShowsTheFirstTaskOfTheGuide() throws IOException {
+        assertThat(Files.readString(ROOT.resolve("README.md"))).contains(GuideShell.block("tasks.md", "python", "App("));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "web-servers.md, sql, outbox, sdk/python/examples/shop/database.py",
+        "web-servers.md, python, NEXT_ROW, sdk/python/examples/shop/outbox.py",
+        "web-servers.md, python, def relay, sdk/python/examples/shop/tasks.py",
+        "spring-boot.md, java, outbox.add, client/examples/spring/src/main/java/shop/Refunds.java",
+        "spring-boot.md, java, NEXT_ROW, client/examples/spring/src/main/java/shop/Outbox.java"
+    })
+    void theGuideShowsTheTestedOutbox(String page, String language, String text, String example) throws IOException {
+        assertThat(Files.readString(ROOT.resolve(example)))
+                .containsIgnoringWhitespaces(GuideShell.block(page, language, text));
+    }
+
+    @Test
     void theTarballHasTheSameTour() throws IOException {
         assertThat(Files.readString(ROOT.resolve("packaging/src/tarball/README.md.in")))
                 .contains(Readme.tour("README.md").strip());

@@ -16,67 +16,75 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Types the commands of the tutorial, and compares their output with the page. Each machine is a directory with its own profiles.
- * {@link BundlesIT} tests the installation of the wheel.
+ * {@link BundlesIT} tests the installation of the packages.
  */
 final class TutorialIT {
     private static final Pattern BLOCK_AND_OUTPUT =
-            Pattern.compile("```(?:sh|python)\n([^`]*)```(?:\n\n```text\n([^`]*)```)?");
+            Pattern.compile("```(?:sh|python|ts)\n((?s:.*?))```(?:\n\n```text\n([^`]*)```)?");
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
     private final SdkTools tools = new SdkTools(scenario);
-    private final List<MatchResult> blocks = new ArrayList<>(BLOCK_AND_OUTPUT
+    private final List<MatchResult> blocks = BLOCK_AND_OUTPUT
             .matcher(read(Unibus.root().resolve("docs/guides/tutorial.md")))
             .results()
-            .toList());
+            .toList();
+    private final List<MatchResult> unusedBlocks = new ArrayList<>(blocks);
+    private String taskFile = "";
 
     /** Sets the variables that the reader's terminal has by now. */
     private String typedBefore = "";
 
     @Test
-    void everyStepPrintsWhatThePageShows() throws IOException {
+    void everyStepPrintsWhatThePageShows() throws IOException, InterruptedException {
         tools.assumePython();
+        tools.installTypeScriptTools();
+        Path project = scenario.directory("typescript");
+        tools.buildTypeScriptInto(Files.createDirectories(project.resolve("node_modules/unibus")));
         Path server = Files.createDirectory(scenario.directory("server"));
         Path laptop = Files.createDirectory(scenario.directory("laptop"));
-        assertThat(blocks.remove(0).group(1)).contains("pip install");
+        take("pip install");
+        take("npm install");
 
-        runFirstJob(server);
+        runTasks(server, ".py", "unibus.App", "from tasks import");
+        runTasks(project, ".mts", "new App", "import { email }");
 
         Terminal node = type(server, "unibus node", "");
         type(server, "--admin", "").awaitSuccess();
         type(server, "room create", "").awaitSuccess();
-        Terminal invite = type(server, "unibus invite", "");
-        type(laptop, "unibus join", read(invite.output())).awaitSuccess();
+        Terminal invite = type(server, "invite team.chat", "");
+        type(laptop, "\nunibus join", read(invite.output())).awaitSuccess();
         invite.awaitSuccess();
-        Files.writeString(laptop.resolve("agent.py"), blocks.remove(0).group(1));
+        Files.writeString(laptop.resolve("agent.py"), take("room.serve").group(1));
         Terminal agent = type(laptop, "agent.py", "");
         type(server, "unibus listen", "").awaitSuccess();
         type(server, "unibus call", "").awaitSuccess();
-        Files.writeString(server.resolve("caller.py"), blocks.remove(0).group(1));
+        Files.writeString(server.resolve("caller.py"), take("sync.connect").group(1));
         type(server, "caller.py", "").awaitSuccess();
 
-        assertThat(blocks).isEmpty();
+        assertThat(unusedBlocks).isEmpty();
         for (Terminal running : List.of(agent, node)) {
             running.process().destroy();
             running.awaitSuccess();
         }
     }
 
-    private void runFirstJob(Path machine) throws IOException {
-        Files.writeString(machine.resolve("worker.py"), blocks.remove(0).group(1));
+    /** Follows the steps 2 to 4 in the language of a file's ending. */
+    private void runTasks(Path machine, String ending, String definition, String submission) throws IOException {
+        Files.writeString(machine.resolve("tasks" + ending), take(definition).group(1));
+        Files.writeString(machine.resolve("welcome" + ending), take(submission).group(1));
+        taskFile = "tasks" + ending;
         Terminal first = type(machine, "unibus dev", "");
-        List<String> printed = read(first.output()).lines().toList();
-        typedBefore = printed.get(0) + "\nPID=" + printed.get(2).replaceAll("\\D", "") + "\n";
+        typedBefore = read(first.output()).lines().findFirst().orElseThrow() + "\n";
+        type(machine, "welcome" + ending, "").awaitSuccess();
         Terminal submit = type(machine, "job submit", "");
         submit.awaitSuccess();
-        typedBefore += "id=" + read(submit.output());
         Terminal questions = type(machine, "job questions", "");
-        Await.until(
-                "the question",
-                HangLimit.DURATION,
-                () -> read(questions.output()).contains("Publish GOOD MORNING?"));
+        questions.awaitPrinted("Refund 25 EUR for order 17?");
         questions.process().destroy();
+        String job = typedBefore + "id=" + read(submit.output());
+        typedBefore = "PID=" + read(first.output()).replaceAll("(?s).*order 17 in process (\\d+).*", "$1") + "\n";
         type(machine, "kill -9", "").awaitSuccess();
         Await.until(
                 "the end of unibus dev",
@@ -84,27 +92,36 @@ final class TutorialIT {
                 () -> !first.process().isAlive());
 
         Terminal second = type(machine, "unibus dev", "");
-        Await.until(
-                "the worker", HangLimit.DURATION, () -> read(second.output()).contains("is ready"));
+        typedBefore = job;
         type(machine, "job answer", "").awaitSuccess();
         type(machine, "job result", "").awaitSuccess();
         second.process().destroy();
         second.awaitSuccess();
-        assertThat(read(first.output())).contains("Writing the draft");
-        assertThat(read(second.output())).doesNotContain("Writing the draft");
+        assertThat(read(second.output())).doesNotContain("Looking up");
         typedBefore = "";
     }
 
-    /** Starts the next block, which must contain the text, and waits for the output that the page shows after it. */
+    /** Returns the first block that contains the text, in which a leading line break stands for the start of a line. */
+    private MatchResult take(String text) {
+        MatchResult block = blocks.stream()
+                .filter(each -> ("\n" + each.group(1)).contains(text))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("the tutorial has no block with " + text));
+        unusedBlocks.remove(block);
+        return block;
+    }
+
+    /** Starts the first block that contains the text, and waits for the output that the page shows after it. */
     private Terminal type(Path machine, String text, String input) throws IOException {
-        MatchResult block = blocks.remove(0);
-        String command = block.group(1).replaceAll("10\\.0\\.0\\.1:\\d+", "127.0.0.1:0");
-        assertThat(command).contains(text);
+        MatchResult block = take(text);
+        String command = block.group(1)
+                .replaceAll("10\\.0\\.0\\.1:\\d+", "127.0.0.1:0")
+                .replace("tasks.py", taskFile);
         String name = scenario.nextName("terminal");
         Path output = machine.resolve(name + ".out");
         Path errors = scenario.logs().resolve(name + ".err");
         // A program replaces its shell, so that it gets the test's signals.
-        String script = typedBefore + command.replace(" PID", " $PID").replaceFirst("^(?=unibus|python3)", "exec ");
+        String script = typedBefore + command.replace(" PID", " $PID").replaceFirst("^(?=unibus|python3|node)", "exec ");
         ProcessBuilder shell = tools.builder(List.of("bash", "-o", "pipefail", "-c", script))
                 .directory(machine.toFile())
                 .redirectInput(
@@ -112,11 +129,14 @@ final class TutorialIT {
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile());
         shell.environment().put("XDG_CONFIG_HOME", machine.resolve("config").toString());
+        shell.environment().merge("PATH", SdkTools.pinned("node").resolveSibling("") + ":", (rest, first) -> first + rest);
         Process process = shell.start();
         scenario.closeAfterwards(process::destroyForcibly);
 
         if (block.group(2) != null) {
-            String shown = Pattern.quote(block.group(2)).replace("…", "\\E.*\\Q");
+            // Only a terminal gets a line break after a job's result.
+            String end = command.contains("job result") ? "" : "\n";
+            String shown = Pattern.quote(block.group(2).stripTrailing() + end).replace("…", "\\E.*\\Q");
             Await.until(
                     "the output of " + command,
                     HangLimit.DURATION,
@@ -135,6 +155,10 @@ final class TutorialIT {
     }
 
     private record Terminal(Process process, Path output, Path errors) {
+        void awaitPrinted(String text) {
+            Await.until(text, HangLimit.DURATION, () -> read(output).contains(text));
+        }
+
         void awaitSuccess() {
             Await.until("the end of the command that writes " + output, HangLimit.DURATION, () -> !process.isAlive());
             assertThat(process.exitValue()).as("%s", read(errors)).isZero();
