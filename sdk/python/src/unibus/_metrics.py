@@ -55,5 +55,5 @@ class MetricsServer:
 
     def _on_error(self, error: UnibusError) -> None:
         is_told = self._exchange.cancelled or isinstance(error, GatewayError) or (self._exchange.awaited and not self._listens)
-        if not is_told:
+        if not is_told and error.code != "closed":
             _log.error("the metrics at %s are no longer served: %s", self._address, error)
