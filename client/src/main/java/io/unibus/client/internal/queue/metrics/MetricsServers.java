@@ -2,15 +2,15 @@ package io.unibus.client.internal.queue.metrics;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
+import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueHost;
-import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.MetricsServer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -23,14 +23,10 @@ public final class MetricsServers {
 
     private final QueueHost host;
     private final AttemptMeter meter;
-    private final Supplier<String> gauges;
+    private final GaugeCache gauges;
 
     @GuardedBy("this")
     private final Set<Handle> handles = new HashSet<>();
-
-    /** The latest reading. Scrapes that come while it is under way share it. */
-    @GuardedBy("this")
-    private CompletableFuture<String> reading = CompletableFuture.completedFuture("");
 
     @GuardedBy("this")
     private Optional<ClientException> closed = Optional.empty();
@@ -54,10 +50,13 @@ public final class MetricsServers {
     }
 
     /** @param gauges reads the queue, and may wait for a node */
-    public MetricsServers(QueueHost host, AttemptMeter meter, Supplier<String> gauges) {
-        this.host = host;
+    public MetricsServers(QueueLog log, AttemptMeter meter, Supplier<String> gauges) {
+        this.host = log.host();
         this.meter = meter;
-        this.gauges = gauges;
+        this.gauges = new GaugeCache(
+                () -> new GaugeCache.Gauges(gauges.get(), jobsIn(log.live())),
+                task -> log.host().runtime().executor(ClientRuntime.Work.CALLS).execute(task),
+                log.host().runtime()::nanoTime);
     }
 
     public synchronized MetricsServer open(String address) {
@@ -83,28 +82,16 @@ public final class MetricsServers {
         }
     }
 
-    /** Returns all metrics. While no node answers, it leaves out those of the queue, since old values would mislead an alert. */
     private String scrape() {
-        CompletableFuture<String> queue = currentReading();
-        host.runtime().await(queue, READING_LIMIT);
-        return queue.getNow("")
+        host.runtime().await(gauges.refresh(), READING_LIMIT);
+        return gauges.text()
                 + meter.textFor(host.epochs().sealingState().subject().value());
     }
 
-    private synchronized CompletableFuture<String> currentReading() {
-        if (reading.isDone()) {
-            reading = CompletableFuture.supplyAsync(gauges, host.runtime().executor(ClientRuntime.Work.CALLS))
-                    .exceptionally(MetricsServers::nothingAfter);
+    private static int jobsIn(LiveLedger live) {
+        synchronized (live) {
+            return live.state().jobs().size();
         }
-        return reading;
-    }
-
-    /** Logs a failure, unless it is an outage or an end, which the client reports itself. */
-    private static String nothingAfter(Throwable failure) {
-        if (!(failure.getCause() instanceof ClientException)) {
-            ClientLog.warn("the metrics of a queue cannot be read", failure);
-        }
-        return "";
     }
 
     public synchronized void close(ClientException reason) {
