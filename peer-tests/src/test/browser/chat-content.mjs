@@ -202,7 +202,7 @@ async function uploadsFailVisiblyAndCanBeCancelled(page) {
 }
 
 /** @param {Page} page */
-async function queueShowsFailuresFirst(page) {
+async function queueShowsTheNewestJobsFirst(page) {
   const rows = page.locator('#job-rows tr');
   await page.getByRole('link', { name: 'work', exact: true }).click();
   await see(page, '#counts', /^1 failed0 running30 waiting0 delayed1,001 done0 cancelled$/);
@@ -212,25 +212,17 @@ async function queueShowsFailuresFirst(page) {
   await see(page, '#schedules', /leap day.*0 0 29 2 \*/);
   assert.equal(await rows.count(), 25);
   await press(page, 'Next');
-  await see(page, '#job-rows tr:first-child', 'idle w24');
-  await page.getByLabel('Search jobs').fill('FIRST');
-  await see(page, '#job-range', 'No jobs found. Only the last 1,000');
-  await press(page, 'Search older jobs');
-  await see(page, '#job-rows', /^donescan first/);
-  const id = (await rows.getByRole('link').getAttribute('href')).split('=').at(-1);
-  await page.getByLabel('Search jobs').fill('torn');
-  await see(page, '#job-rows tr:only-child', 'scan bad');
-  await page.getByLabel('Search jobs').fill(id);
-  await see(page, '#job-rows tr:only-child', 'scan first');
+  await see(page, '#job-range', 'Jobs 26 to 50');
+  await page.getByLabel('Id or key').fill('first');
+  await see(page, '#job-rows tr:only-child', /^donescan first/);
 
-  await page.getByLabel('Search jobs').fill('');
+  await page.getByLabel('Id or key').fill('w3');
   await page.getByLabel('Service', { exact: true }).selectOption('idle');
-  await see(page, '#job-rows tr:first-child', 'idle w0');
   await press(page, 'Cancel w3');
   await press(page, 'Cancel the job');
   await press(page, '1 cancelled');
   await see(page, '#job-rows tr:only-child', /^cancelledidle w3/);
-  await page.reload();
+  await press(page, 'Clear filters');
 }
 
 /** @param {Page} page */
@@ -265,7 +257,7 @@ await withBrowser(async (open) => {
   await streamedAnswerIsFormatted(page);
   await filesAreSentAndSaved(page);
   await uploadsFailVisiblyAndCanBeCancelled(page);
-  await queueShowsFailuresFirst(page);
+  await queueShowsTheNewestJobsFirst(page);
   await failedJobIsInspectedAndRetried(page);
 });
 assert.deepEqual(breaches, []);

@@ -65,15 +65,14 @@ async function cancelSparesAJobThatWasNotCounted(page) {
 /** @param {Page} page */
 async function failuresAreChangedByService(page) {
   await press(page, '63 failed');
-  await page.getByLabel('Search jobs').fill('Illegal');
-  await see(page, '#bulk-actions', /^Clear the search/);
-  await page.getByLabel('Search jobs').fill('');
   await page.locator('#job-service').selectOption('scan');
   await see(page, '#bulk', '60 failed jobs of scan');
   await press(page, 'Retry all failed jobs');
+  await press(page, 'Retry 60 jobs');
   await see(page, '#bulk-outcome', 'Retried 60 failed jobs of scan.');
   await see(page, '#counts', '60 done');
   await page.locator('#job-service').selectOption('');
+  await see(page, '#bulk', /3 failed jobs\s/);
   await page.locator('#job-rows').getByRole('link', { name: 'print' }).first().click();
   await see(page, '#job-errors', 'errorDetails');
   await page.goBack();
@@ -85,7 +84,7 @@ async function failuresAreChangedByService(page) {
 /** @param {Page} page */
 async function managerCancelsTheSuccessorOfAReplacedJob(page) {
   await step('pause and replace');
-  await see(page, '#unserved', 'The service index is paused');
+  await see(page, '#paused', 'Alice paused index');
   await page.locator('#job-rows tr').filter({ hasText: 'replaced' }).getByRole('link').click();
   await page.locator('#job-facts div').filter({ hasText: 'Replaced by' }).getByRole('link').click();
   await page.locator('#job-actions').getByRole('button', { name: 'Cancel' }).click();

@@ -37,6 +37,9 @@ final class PageOperations {
             "jobs.retry",
             "jobs.cancel",
             "jobs.forget",
+            "jobs.run_now",
+            "jobs.pause",
+            "jobs.resume",
             "jobs.signal",
             "jobs.output",
             "jobs.step",
@@ -56,7 +59,8 @@ final class PageOperations {
 
     PageOperations(PageDownloads downloads) {
         BulkChanges changes = new BulkChanges();
-        own.put("queue.search", inTurn((room, params) -> JobSearch.read(params).run(room.jobs())));
+        own.put("queue.search", inTurn((room, params) -> JobRows.page(room.jobs(), params)));
+        own.put("queue.preview", inTurn((room, params) -> BulkChanges.preview(room.jobs(), params)));
         own.put("queue.endings", inTurn((room, params) -> JobEndings.of(room.jobs())));
         own.put(
                 "queue.questions",
@@ -66,7 +70,13 @@ final class PageOperations {
                 "queue.obstacle",
                 inRoom((room, params) -> QueueReports.obstacle(room.jobs(), params.requiredText("id"))));
         own.put("queue.health", inTurn((room, params) -> QueueReports.health(room.jobs())));
-        own.put("queue.managed", inRoom((room, params) -> QueueReports.managed(room.jobs())));
+        own.put(
+                "queue.managed",
+                new Operation(
+                        OpenRequest.Kind.WAITING,
+                        Operation.Place.WORKER,
+                        (request, params) -> request.succeed(
+                                QueueReports.managed(request.room(params).jobs(), request.client()))));
         own.put("queue.select", inTurn((room, params) -> changes.select(room.jobs(), params)));
         own.put("queue.apply", inRoom((room, params) -> changes.apply(params.requiredInteger("selection"))));
         own.put("queue.conversations", inRoom((room, params) -> ConversationReports.latest(room.jobs())));

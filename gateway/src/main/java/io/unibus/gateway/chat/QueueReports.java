@@ -1,5 +1,6 @@
 package io.unibus.gateway.chat;
 
+import io.unibus.client.UnibusClient;
 import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
@@ -31,9 +32,10 @@ final class QueueReports {
                 .orElse(Json.object());
     }
 
-    /** Returns the {@code services} whose jobs this member may change, whoever has submitted them. */
-    static JsonMap managed(JobQueue queue) {
+    /** Returns the {@code services} whose jobs this member may change, whoever has submitted them, and the {@code bus} that has them. */
+    static JsonMap managed(JobQueue queue, UnibusClient client) {
         return Json.object()
+                .with("bus", client.controlPlane().preferred().toString())
                 .with("services", JsonViews.list(QueueAdmin.of(queue).managedServices(), Json::of));
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The method that searches the jobs of a queue, one page at a time. */
-final class SearchPager {
+public final class SearchPager {
     private static final int DEFAULT_JOBS = 100;
     private static final int MAX_JOBS = 1000;
 
@@ -35,7 +35,8 @@ final class SearchPager {
         request.succeed(isFull ? page.with("next", search.cursor()) : page);
     }
 
-    private static JobQuery queryOf(JsonMap params) {
+    /** Reads the conditions of a search. */
+    public static JobQuery queryOf(JsonMap params) {
         JobQuery query = JobQuery.all();
         query = params.text("key").map(query::key).orElse(query);
         for (Map.Entry<String, String> tag : JobParams.tags(params).entrySet()) {

@@ -39,6 +39,11 @@ public final class StoryViews {
         if (event instanceof StoryEvent.Step step) {
             JsonMap fields = named("step", step.name()).with("step", step.storedName());
             return step.isFailure() ? fields.with("outcome", "failed") : fields;
+        } else if (event instanceof StoryEvent.Undo undo) {
+            JsonMap fields = named("undo", undo.name());
+            return undo.isFailure() ? fields.with("outcome", "failed") : fields;
+        } else if (event instanceof StoryEvent.Cancel) {
+            return kind("cancel");
         } else if (event instanceof StoryEvent.Sleep sleep) {
             return named("sleep", sleep.name()).with("until", sleep.until().toString());
         } else if (event instanceof StoryEvent.Question question) {
@@ -64,10 +69,11 @@ public final class StoryViews {
         } else if (event instanceof StoryEvent.AskAgain request) {
             return named("ask-again", request.name()).with("question", request.question());
         } else if (event instanceof StoryEvent.Child child) {
-            return named("child", child.name())
+            JsonMap fields = named("child", child.name())
                     .with("child", child.id())
                     .with("outcome", JsonViews.word(child.outcome()))
                     .withOptional("code", child.code());
+            return child.isCancelling() ? fields.with("cancelling", true) : fields;
         } else if (event instanceof StoryEvent.FailedAttempt error) {
             return kind("error")
                     .with("attempt", error.attempt())

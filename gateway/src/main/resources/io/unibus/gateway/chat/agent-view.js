@@ -65,13 +65,18 @@ function showList(room) {
     ...names.map((name) => button(agents.includes(name) ? 'primary' : '', `Chat with ${name}`, () => newConversation(room, name))),
   ]);
   const { value, problem } = room.agents.list;
-  const { conversations = [], more } = value ?? {};
+  const { conversations = [], unanswered = [], more } = value ?? {};
+  /** @type {(service: string, group: string, state: string, at: string) => HTMLElement} */
+  const row = (service, group, state, at) => {
+    const link = routeLink({ room: id, view: 'agents', service, group }, el('code', 'name', service), ' ', el('bdi', '', group));
+    return el('li', 'bar', link, el('span', 'state', `${state} · `, moment(at)));
+  };
   fill(byId('conversations'), [id, value, problem], () => [
-    problem ? el('li', 'problem', problem) : conversations.length === 0 && el('li', 'hint', value ? 'None yet.' : 'Loading…'),
-    ...conversations.map(({ service, group, turns, updated_at }) => {
-      const link = routeLink({ room: id, view: 'agents', service, group }, el('code', 'name', service), ' ', el('bdi', '', group));
-      return el('li', 'bar', link, el('span', 'state', `${counted(turns, 'turn')} · `, moment(updated_at)));
-    }),
+    problem
+      ? el('li', 'problem', problem)
+      : conversations.length + unanswered.length === 0 && el('li', 'hint', value ? 'None yet.' : 'Loading…'),
+    ...unanswered.map(({ service, group = '', submitted_at }) => row(service, group, 'waits for the agent', submitted_at)),
+    ...conversations.map(({ service, group, turns, updated_at }) => row(service, group, counted(turns, 'turn'), updated_at)),
     more && el('li', 'hint', 'Older conversations are not listed.'),
   ]);
 }

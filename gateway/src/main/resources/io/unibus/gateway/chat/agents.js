@@ -22,7 +22,7 @@ export const isAgent = ({ takes_jobs, description }) => takes_jobs && descriptio
 export class Agents {
   isShown = false;
   /** @type {Conversation | undefined} */ conversation;
-  /** @type {Poll<object, { conversations: ConversationInfo[], more: boolean }>} */ list;
+  /** @type {Poll<object, { unanswered: Job[], conversations: ConversationInfo[], more: boolean }>} */ list;
   #room;
   #changed;
 

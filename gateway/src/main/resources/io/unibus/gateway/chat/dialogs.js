@@ -38,16 +38,18 @@ function open(title, content, submit, action) {
   (form.querySelector('input, textarea') ? /** @type {HTMLElement} */ (form.querySelector('input, textarea')) : close).focus();
 }
 
+export { open as openDialog };
+
 /**
  * Asks before an action that cannot be undone.
  * @param {string} title
- * @param {string} effect
+ * @param {string | Child[]} effect
  * @param {string} verb
  * @param {() => Promise<void>} action
  */
 export function confirmAction(title, effect, verb, action) {
   const submit = el('button', 'danger', verb);
-  open(title, [el('p', '', effect)], submit, async () => {
+  open(title, typeof effect === 'string' ? [el('p', '', effect)] : effect, submit, async () => {
     await action();
     if (submit.isConnected) dialog.close();
   });

@@ -6,8 +6,8 @@ import { exactLabel } from './exact-text.js';
 /** @import { Room } from './room.js' */
 /** @import { ChildCounts, ChildInfo, Job } from './types.js' */
 
-/** The phases that most need attention come first, as in JobSearch.java. */
-const CHILD_ORDER = ['failed', 'delayed', 'running', 'waiting', 'cancelled', 'done'];
+/** The phases that most need attention come first, as in JobRows.java. */
+const CHILD_ORDER = ['failed', 'cancelling', 'delayed', 'running', 'waiting', 'cancelled', 'done'];
 
 /**
  * Returns whether a signal belongs to a question of the job. A row of the list has no steps, so there the name decides.
@@ -25,6 +25,17 @@ export function waitWords({ waits_for, awaited_signal, steps }) {
   if (waits_for === 'signal') return ['Waits for the signal ', el('span', 'name', exactLabel(awaited_signal ?? ''))];
   return [waits_for === 'children' ? 'Waits for its children' : 'Waits for space in the queue'];
 }
+
+/**
+ * Returns the word for the phase of a child. A parent that ends, is cancelled or undoes has cancelled its open children.
+ * @param {Job} parent
+ * @param {string} phase
+ */
+const phaseUnder = ({ ended_at, cancelling, undo }, phase) =>
+  (ended_at || cancelling || undo) && ['delayed', 'running', 'waiting'].includes(phase) ? 'cancelling' : phase;
+
+/** @param {Job} job */
+const childrenOf = (job) => (job.children ?? []).map((child) => ({ ...child, phase: phaseUnder(job, child.phase) }));
 
 /** @param {Record<string, number>} counts */
 const totalOf = (counts) => Object.values(counts).reduce((sum, count) => sum + count, 0);
@@ -66,10 +77,10 @@ function childList(room, children) {
 
 /**
  * @param {Room} room
- * @param {ChildInfo[]} children
- * @param {ChildCounts} [all]
+ * @param {Job} job
  */
-export function allChildren(room, children, all) {
+export function allChildren(room, job) {
+  const [children, all] = [childrenOf(job), job.child_counts];
   const groups = CHILD_ORDER.map((phase) => ({ phase, members: children.filter((child) => child.phase === phase) }));
   const counts = Object.fromEntries(groups.map(({ phase, members }) => [phase, members.length]));
   const sorted = groups.flatMap(({ members }) => members);
@@ -82,10 +93,15 @@ export function allChildren(room, children, all) {
  * @param {Room} room
  * @param {Job} job
  */
-export function foldedChildren(room, { id, children = [], child_phases = {}, child_counts }) {
+export function foldedChildren(room, job) {
+  const { id, child_phases = {}, child_counts } = job;
+  const children = childrenOf(job);
   if (children.length === 0) return [];
   const isOpen = room.queue.unfolded.has(id);
-  const counts = countsOf(child_phases, child_counts);
+  /** @type {Record<string, number>} */
+  const phases = {};
+  for (const [phase, count] of Object.entries(child_phases)) phases[phaseUnder(job, phase)] = (phases[phaseUnder(job, phase)] ?? 0) + count;
+  const counts = countsOf(phases, child_counts);
   const toggle = button(child_phases.failed ? 'link fold failed' : 'link fold', summary(counts), () => room.queue.toggleFold(id));
   toggle.ariaExpanded = String(isOpen);
   if (!isOpen) return [toggle];

@@ -3,7 +3,8 @@
 import { pieceOf } from './content.js';
 import { contentView } from './content-view.js';
 import { confirmAction } from './dialogs.js';
-import { actionButton, button, byId, el, fill, moment, route, routeLink } from './dom.js';
+import { actionButton, button, byId, el, fill, moment, routeLink } from './dom.js';
+import { revealed } from './exact-text.js';
 import { allChildren, isAnswer } from './flow-view.js';
 import { showOutput } from './output-view.js';
 import { showObstacle } from './queue-health.js';
@@ -21,7 +22,7 @@ const CLASS_ONLY = /^(the handler has failed with )?[\w.$]+(\n|$)/;
 const UNDO_WORDS = {
   undoing: 'A worker must undo its steps before it ends.',
   undone: 'Its steps are undone, and it never runs again.',
-  failed: 'An undo has failed. A retry goes on undoing.',
+  failed: 'An undo has failed, so some steps are still in effect. Mend the cause, and retry the job to go on undoing.',
   skipped: 'It was cancelled by force, which skips all undos that have not run.',
 };
 
@@ -34,9 +35,50 @@ export const shortId = (job) => job.id.slice(0, 8);
 /** @param {Job} job */
 export function phasePill(job) {
   const phase = job.phase ?? job.state;
-  if (job.undo === 'undoing') return el('span', `pill ${phase}`, 'undoing');
+  if (job.undo === 'failed') return el('span', 'pill alarm', 'undo failed');
+  if (job.undo === 'undoing') return el('span', 'pill delayed', 'undoing');
   if (job.replaced_by) return el('span', `pill ${phase}`, 'replaced');
   return el('span', `pill ${phase}`, job.cancelling && phase === 'running' ? 'cancelling' : phase);
+}
+
+/**
+ * Returns the number of the job's present or last attempt. The queue does not count one while its handler waits.
+ * @param {Job} job
+ */
+export function attemptsOf({ attempts, max_attempts, retry_until, waits_for, worker }) {
+  const attempt = waits_for ? attempts + 1 : Math.max(attempts, worker ? 1 : 0);
+  return retry_until ? String(attempt) : `${attempt} of ${max_attempts}`;
+}
+
+/**
+ * Returns the tenant and the tags of a job, each as a link to all jobs that have it.
+ * @param {Room} room
+ * @param {Pick<Job, 'tenant' | 'tags'>} job
+ */
+export function labelLinks({ queue }, { tenant, tags = {} }) {
+  /** @type {(kind: 'tenant' | 'tag', text: string) => Child[]} */
+  const link = (kind, text) => {
+    const title = `All jobs with the ${kind} ${text}`;
+    return [
+      ' ',
+      Object.assign(routeLink(queue.routeOf({ [kind]: text }), el('bdi', '', revealed(text))), { className: `label ${kind}-label`, title }),
+    ];
+  };
+  return [...(tenant ? link('tenant', tenant) : []), ...Object.entries(tags).flatMap((tag) => link('tag', tag.join('=')))];
+}
+
+/**
+ * Returns why a job lacks a button that a person may look for.
+ * @param {Room} room
+ * @param {Job} job
+ * @param {string} me
+ */
+function lackOf({ queue }, job, me) {
+  if (!queue.managed.value || ['done', 'cancelled'].includes(job.phase ?? 'done')) return '';
+  if (!queue.mayChange(job, me)) {
+    return `Only its submitter and the managers of its service can change this job. An owner grants manage:${job.service} with unibus room allow.`;
+  }
+  return job.phase === 'failed' && job.parent && !job.undo ? 'Only the retry of its root job repeats a child.' : '';
 }
 
 /**
@@ -59,13 +101,15 @@ export function jobActions(room, job, me, problem) {
       ...(mayRetry ? [retry] : []),
       confirmed('Forget', 'The job and its errors are removed, and its key becomes free.', async () => {
         await room.queue.change('forget', job.id);
-        location.hash = route({ room: room.info.room_id });
+        room.queue.go(room.queue.filter);
       }),
     ];
   }
-  if (!['waiting', 'running'].includes(job.state) || job.cancelling || job.undo) return [];
+  const isHeldBack = job.phase === 'delayed' && !job.waits_for && !job.stuck;
+  const runNow = isHeldBack ? [actionButton('', 'Run now', () => room.queue.change('run_now', job.id), problem, `Run ${name} now`)] : [];
+  if (!['waiting', 'running'].includes(job.state) || job.cancelling || job.undo) return runNow;
   const effect = 'A running handler is told to stop, any children are cancelled, and any undos run. A cancelled job cannot be retried.';
-  return [confirmed('Cancel', effect, () => room.queue.change('cancel', job.id))];
+  return [...runNow, confirmed('Cancel', effect, () => room.queue.change('cancel', job.id))];
 }
 
 /**
@@ -74,12 +118,13 @@ export function jobActions(room, job, me, problem) {
  * @param {string} me
  */
 export function showJob(room, id, me) {
-  const { queue, info } = room;
+  const { queue } = room;
   const job = queue.job.isAnswered ? queue.job.value : undefined;
   const problem = queue.job.isAnswered && (queue.job.problem || room.questions.poll.problem);
-  fill(byId('job-back'), info.room_id, () => [routeLink({ room: info.room_id }, '← All jobs')]);
+  const list = queue.routeOf(queue.filter);
+  fill(byId('job-back'), list, () => [routeLink(list, queue.isFiltered ? '← Back to the search' : '← All jobs')]);
   fill(byId('job-problem'), [id, problem], () => [problem && `The job could not be read: ${problem}`]);
-  const state = [job?.id, job?.phase, job?.cancelling, job?.undo];
+  const state = [job?.id, job?.phase, job?.cancelling, job?.undo, job?.waits_for, job?.stuck];
   fill(byId('job-title'), [state, problem], () =>
     job
       ? [el('code', '', job.service), ' ', el('bdi', '', job.key ?? shortId(job)), ' ', phasePill(job)]
@@ -87,13 +132,17 @@ export function showJob(room, id, me) {
   );
   const mayChange = job && queue.mayChange(job, me);
   fill(byId('job-actions'), [state, mayChange], () => (job ? jobActions(room, job, me, byId('job-problem')) : []));
+  const lack = job && lackOf(room, job, me);
+  fill(byId('job-lack'), lack, () => [lack]);
   const facts = job && { ...job, progress: undefined, steps: undefined, children: undefined };
   fill(byId('job-facts'), facts, () => (job ? factsOf(room, job) : []));
   const { errors = [], children = [], child_counts, progress } = job ?? {};
+  const undo = job?.undo;
+  fill(byId('job-undo'), undo, () => [undo && el('p', `banner undo-${undo}`, UNDO_WORDS[undo])]);
   showObstacle(room, job);
   showWait(room, job && isAnswer(job.awaited_signal, job) ? undefined : job, me);
   showOutput(queue.output);
-  section('children', children.length > 0 && [children, child_counts], () => allChildren(room, children, child_counts));
+  section('children', children.length > 0 && [state, children, child_counts], () => (job ? allChildren(room, job) : []));
   section('errors', errors.length > 0 && errors, () => [el('ul', '', ...errors.toReversed().map(errorRow)), detailsHint(errors)]);
   section('progress', progress, () => [el('bdi', '', progress)]);
   showStory(room, job);
@@ -138,19 +187,21 @@ function fact([name, value]) {
  */
 function factsOf(room, job) {
   const facts = {
-    Attempts: `${job.attempts} of ${job.max_attempts}`,
+    Attempts: attemptsOf(job),
+    'Retried until': job.retry_until && moment(job.retry_until),
+    Tenant: job.tenant && el('span', '', ...labelLinks(room, { tenant: job.tenant })),
+    Tags: job.tags && el('span', '', ...labelLinks(room, { tags: job.tags })),
     Submitter: room.nameOf(job.submitter),
     Worker: job.worker && room.nameOf(job.worker),
     Error: job.phase === 'failed' && job.error,
     Stuck: job.stuck && el('bdi', '', job.stuck),
-    Undo: job.undo && UNDO_WORDS[job.undo],
     'Cancelled by': job.cancelled_by && room.nameOf(job.cancelled_by),
     'Replaced by': job.replaced_by && routeLink({ room: room.info.room_id, job: job.replaced_by }, shortId({ id: job.replaced_by })),
     Submitted: moment(job.submitted_at),
     Due: job.due_at && moment(job.due_at),
     Ended: job.ended_at && moment(job.ended_at),
     Priority: Boolean(job.priority) && String(job.priority),
-    Group: job.group,
+    Group: job.group && routeLink(room.queue.routeOf({ group: job.group }), el('bdi', '', revealed(job.group))),
     Schedule: job.schedule,
     Parent: job.parent && routeLink({ room: room.info.room_id, job: job.parent }, shortId({ id: job.parent })),
     Id: el('code', '', job.id),

@@ -30,7 +30,7 @@ export function showObstacle({ queue, info }, job) {
 }
 
 /**
- * Only a missing worker and a pause get a banner. The other obstacles come and go in a healthy queue, and would keep moving the questions.
+ * Only a missing worker gets a banner, as a pause does. The other obstacles come and go in a healthy queue, and would keep moving the questions.
  * @param {Room} room
  */
 export function showHealth({ queue: { health, stats, filter }, info }) {
@@ -38,11 +38,7 @@ export function showHealth({ queue: { health, stats, filter }, info }) {
   const { loads = [], space = [], ended_since: since } = health.value ?? {};
   const obstacles = loads.filter(isChosen).flatMap(({ service, obstacle }) => (obstacle ? { service, ...obstacle } : []));
   const unserved = obstacles.filter(({ kind }) => kind === 'no-worker');
-  const paused = stats.value?.services.filter((each) => each.pause && isChosen(each)) ?? [];
-  const halts = [
-    ...paused.map(({ service }) => `The service ${service} is paused, until a manager runs unibus job resume ${info.subject} ${service}.`),
-    ...unserved.map(sentenceOf),
-  ];
+  const halts = unserved.map(sentenceOf);
   fill(byId('unserved'), halts, () => [halts.length > 0 && el('div', 'banner', ...firstLines(halts))]);
 
   const others = obstacles

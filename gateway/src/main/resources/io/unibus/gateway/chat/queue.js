@@ -1,17 +1,23 @@
 // What the page knows of a queue, and what it does there. The gateway searches, so the page holds only one page of jobs.
 
+import { route } from './dom.js';
+import { changesFor, filterOf, paramsOf } from './job-filter.js';
 import { Output } from './output.js';
 import { Poll } from './poll.js';
 
+/** @import { Change, Filter } from './job-filter.js' */
 /** @import { Room } from './room.js' */
-/** @import { Content, Ending, Job, JobContent, JobSelection, Obstacle, QueueHealth, QueueStats, Schedule, Story } from './types.js' */
-/** @typedef {{ phase: string, service: string, text: string, offset: number, depth: number }} Filter */
+/** @import { Content, Ending, Job, JobContent, JobPage, JobSelection, Obstacle, Preview } from './types.js' */
+/** @import { QueueHealth, QueueStats, Schedule, Story } from './types.js' */
 
-export const PAGE_JOBS = 25;
-/** The numbers of done and cancelled jobs that a search looks at. */
-export const DEPTHS = { usual: 1_000, most: 10_000 };
 const SLOW_MS = 5_000;
 const STORY_MS = 500;
+const NO_EFFECT = {
+  retry: 'The job is no longer failed.',
+  forget: 'The job is no longer failed, or was archived with its parent.',
+  cancel: 'The job has already ended.',
+  run_now: 'The job is no longer delayed, or its handler sleeps and would only sleep again.',
+};
 
 /**
  * Returns what changes when the story of a job does.
@@ -23,13 +29,16 @@ const versionOf = (job) => JSON.stringify({ ...job, progress: undefined });
 export const mayHaveObstacle = (job) => job?.phase === 'waiting' || job?.waits_for === 'children';
 
 export class Queue {
-  /** @type {Filter} */ filter = { phase: '', service: '', text: '', offset: 0, depth: DEPTHS.usual };
+  /** @type {Filter} */ filter = {};
+  /** @type {{ next: string, count: number }[]} the pages of the search before the one that is shown */ passed = [];
+  showsAllFailures = false;
   /** @type {Poll<object, QueueStats>} */ stats;
-  /** @type {Poll<object, { jobs: Job[], more: boolean, partial: boolean, depth: number }>} */ found;
+  /** @type {Poll<{ filter: Filter, after?: string }, JobPage>} */ found;
+  /** @type {Poll<Filter, Preview & { filter: Filter }>} */ preview;
   /** @type {Poll<object, { endings: Ending[] }>} */ chart;
   /** @type {Poll<object, { schedules: Schedule[] }>} */ schedules;
   /** @type {Poll<object, QueueHealth>} */ health;
-  /** @type {Poll<object, { services: string[] }>} */ managed;
+  /** @type {Poll<object, { services: string[], bus: string }>} */ managed;
   /** @type {Poll<object, Job>} */ job;
   /** @type {Poll<object, { obstacle?: Obstacle }>} */ obstacle;
   /** @type {Poll<string, Story & { id: string, version: string }>} */ story;
@@ -47,7 +56,14 @@ export class Queue {
   constructor(room, changed) {
     const poll = (/** @type {string} */ method) => new Poll((/** @type {object} */ params) => room.ask(method, params), changed);
     this.stats = poll('jobs.stats');
-    this.found = poll('queue.search');
+    this.found = new Poll(
+      async ({ filter, after }) => room.ask('queue.search', { ...paramsOf(filter), after, folds_children: !this.isFiltered }),
+      changed,
+    );
+    this.preview = new Poll(
+      async (filter) => ({ filter, ...(await room.ask('queue.preview', { ...paramsOf(filter), changes: this.#changesFor(filter) })) }),
+      changed,
+    );
     this.chart = poll('queue.endings');
     this.schedules = poll('schedules.list');
     this.health = poll('queue.health');
@@ -59,6 +75,23 @@ export class Queue {
     this.result = poll('jobs.wait');
     this.#room = room;
     this.#changed = changed;
+  }
+
+  get isFiltered() {
+    return Object.keys(this.filter).length > 0;
+  }
+
+  /**
+   * Leaves out the change that a queue lacks until it is upgraded.
+   * @param {Filter} filter
+   */
+  #changesFor(filter) {
+    return changesFor(filter).filter((change) => change !== 'run-now' || !this.stats.value?.upgrade_advice);
+  }
+
+  /** The words that name the queue and its bus, once that is known. */
+  get place() {
+    return this.managed.value && `the queue ${this.#room.info.subject} on the bus at ${this.managed.value.bus}`;
   }
 
   /**
@@ -76,12 +109,18 @@ export class Queue {
    * @param {string} me
    */
   mayChange({ submitter, service }, me) {
-    return submitter === me || this.#room.isOwner(me) || Boolean(this.managed.value?.services.includes(service));
+    return submitter === me || this.#room.isOwner(me) || this.manages(service);
+  }
+
+  /** @param {string} service */
+  manages(service) {
+    return Boolean(this.managed.value?.services.includes(service));
   }
 
   refreshOverview() {
     this.stats.refresh({});
-    this.found.refresh({ ...this.filter, limit: PAGE_JOBS }, this.filter.depth > DEPTHS.usual ? Infinity : undefined);
+    this.found.refresh({ filter: this.filter, after: this.passed.at(-1)?.next });
+    if (this.stats.isAnswered) this.preview.refresh(this.filter);
     this.schedules.refresh({}, SLOW_MS);
     if (this.found.isAnswered) this.chart.refresh({}, SLOW_MS);
     if (this.chart.isAnswered) this.health.refresh({}, SLOW_MS);
@@ -112,24 +151,63 @@ export class Queue {
     this.#changed();
   }
 
-  /** @param {Partial<Filter>} change the search begins again, unless this says where */
+  showAllFailures() {
+    this.showsAllFailures = true;
+    this.#changed();
+  }
+
+  /** @param {URLSearchParams} address that of the page, while it lists the jobs of this queue */
+  follow(address) {
+    this.#take(filterOf((name) => address.get(name)));
+  }
+
+  /** @param {Filter} filter */
+  #take(filter) {
+    if (JSON.stringify(filter) !== JSON.stringify(this.filter)) this.passed = [];
+    this.filter = filter;
+  }
+
+  /** @param {Filter} filter */
+  routeOf(filter) {
+    return { room: this.#room.info.room_id, ...filter };
+  }
+
+  /**
+   * Lists the jobs that a filter selects.
+   * @param {Filter} filter
+   * @param {boolean} [replacesAddress] whether the browser's history forgets the present filter
+   */
+  go(filter, replacesAddress = false) {
+    this.#take(filter);
+    if (replacesAddress) location.replace(route(this.routeOf(filter)));
+    else location.hash = route(this.routeOf(filter));
+  }
+
+  /** @param {Filter} change an empty value removes its filter */
   search(change) {
-    this.filter = { ...this.filter, offset: 0, depth: DEPTHS.usual, ...change };
+    this.go(filterOf((name) => change[name] ?? this.filter[name]));
+  }
+
+  /** @param {'previous' | 'next'} direction */
+  turnPage(direction) {
+    const { next, jobs = [] } = this.found.value ?? {};
+    if (direction === 'previous') this.passed.pop();
+    else if (next && next !== this.passed.at(-1)?.next) this.passed.push({ next, count: jobs.length });
     this.#changed();
   }
 
   outdate() {
-    for (const poll of [this.stats, this.found, this.chart, this.health, this.job]) poll.outdate();
+    for (const poll of [this.stats, this.found, this.preview, this.chart, this.health, this.job]) poll.outdate();
   }
 
   /**
    * Counts the jobs for a change, and changes none.
-   * @param {'retry' | 'cancel' | 'forget'} change
-   * @param {{ phase: string, service: string }} scope
+   * @param {Change} change
+   * @param {Filter} filter
    * @returns {Promise<JobSelection>}
    */
-  select(change, scope) {
-    return this.#room.ask('queue.select', { change, ...scope });
+  select(change, filter) {
+    return this.#room.ask('queue.select', { change, ...paramsOf(filter) });
   }
 
   /**
@@ -141,13 +219,22 @@ export class Queue {
   }
 
   /**
-   * @param {'retry' | 'cancel' | 'forget'} action
+   * @param {keyof typeof NO_EFFECT} action
    * @param {string} id
    */
   async change(action, id) {
     const { changed } = await this.#room.ask(`jobs.${action}`, { id });
     this.outdate();
-    if (!changed) throw new Error(action === 'cancel' ? 'The job has already ended.' : 'The job is no longer failed.');
+    if (!changed) throw new Error(NO_EFFECT[action]);
+  }
+
+  /**
+   * @param {string} service
+   * @param {boolean} isPaused
+   */
+  async setPaused(service, isPaused) {
+    await this.#room.ask(isPaused ? 'jobs.pause' : 'jobs.resume', { service });
+    this.outdate();
   }
 
   /**

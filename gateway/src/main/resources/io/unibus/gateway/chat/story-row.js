@@ -17,6 +17,7 @@ const PREVIEW_CHARACTERS = 120;
 const REMARKS = {
   open: 'open',
   failed: 'failed',
+  cancelling: 'cancelling',
   cancelled: 'cancelled',
   'timed-out': 'timed out',
   withdrawn: 'withdrawn',
@@ -33,7 +34,8 @@ const REMARKS = {
  * @param {StoryEvent} event
  */
 export function eventRow(room, job, event) {
-  const { kind, outcome = '', at, value } = event;
+  const { kind, at, value } = event;
+  const outcome = event.cancelling ? 'cancelling' : (event.outcome ?? '');
   const remark = kind !== 'ended' && REMARKS[outcome];
   const line = [
     el('span', 'what', ...titleOf(room, event), ' ', remark && el('span', `pill ${outcome}`, remark)),
@@ -80,8 +82,13 @@ function titleOf(room, event) {
       return ['Child ', event.child ? routeLink({ room: room.info.room_id, job: event.child }, name) : name];
     case 'error':
       return [`Attempt ${event.attempt} failed`];
+    case 'cancel':
+      return event.by ? [who, ' cancelled the job'] : ['The job was cancelled'];
+    case 'undo':
+      return ['Undo of ', name];
     case 'ended':
-      return [el('span', 'name', event.outcome === 'done' ? 'Done' : event.outcome === 'failed' ? 'Failed' : 'Cancelled')];
+      if (event.outcome === 'cancelled') return [el('span', 'name', 'Cancelled'), ...(event.by ? [' by ', who] : [])];
+      return [el('span', 'name', event.outcome === 'done' ? 'Done' : 'Failed')];
     default:
       return [name];
   }
@@ -98,6 +105,7 @@ function authorOf(room, { by, by_name }) {
 /** @param {StoryEvent} event */
 function previewOf({ kind, outcome, missing, code, text, value }) {
   if (kind === 'answer' && outcome !== 'accepted' && text) return revealed(text.slice(0, PREVIEW_CHARACTERS));
+  if (code === 'cancelled' && outcome === code) return undefined;
   if (code) return revealed((text ? `${code}: ${text}` : code).slice(0, PREVIEW_CHARACTERS));
   if (!value?.size) return missing && 'no longer stored';
   const piece = pieceOf(value);

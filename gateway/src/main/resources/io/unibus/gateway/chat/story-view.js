@@ -65,7 +65,7 @@ function runsOf(entries) {
   /** @type {HTMLElement[][]} */
   const runs = [[]];
   for (const { event, row } of entries) {
-    const isRoutine = ['step', 'sleep', 'child'].includes(event.kind) && event.outcome !== 'failed' && !row.querySelector('[open]');
+    const isRoutine = ['step', 'undo', 'sleep', 'child'].includes(event.kind) && event.outcome !== 'failed' && !row.querySelector('[open]');
     if (isRoutine) runs.at(-1)?.push(row);
     else runs.push([row], []);
   }

@@ -15,7 +15,9 @@
  *   due_at?: string, ended_at?: string, cancelling?: boolean, progress?: string, steps?: string[], errors?: FailedAttempt[],
  *   parent?: string, children?: ChildInfo[], child_counts?: ChildCounts, child_phases?: Record<string, number>, signals?: SignalInfo[],
  *   waits_for?: string, awaited_signal?: string, stuck?: string, cancelled_by?: string, replaced_by?: string,
- *   undo?: 'undoing' | 'undone' | 'failed' | 'skipped' }} Job
+ *   undo?: 'undoing' | 'undone' | 'failed' | 'skipped', tenant?: string, tags?: Record<string, string>, retry_until?: string,
+ *   last_error?: string }} Job
+ * @typedef {{ jobs: Job[], next?: string, loss?: string }} JobPage
  * @typedef {{ open: number, done: number, failed: number, total: number }} ChildCounts
  * @typedef {{ name: string, id: string, phase: string, error?: string }} ChildInfo
  * @typedef {{ id: string, job: string, service: string, name: string, text: string, choices: string[], allow: string[],
@@ -25,18 +27,21 @@
  * @typedef {{ attempt: number, failed_at: string, code: string, message: string }} FailedAttempt
  * @typedef {Content & { headers: Record<string, string> }} JobContent
  * @typedef {{ service: string, waiting: number, delayed: number, running: number, failed: number, done_total: number,
- *   cancelled_total: number, oldest_waiting_at?: string, pause?: { member: string } }} ServiceStats
- * @typedef {{ services: ServiceStats[], fullness: number, retention: { warnings: string[] } }} QueueStats
+ *   cancelled_total: number, oldest_waiting_at?: string, pause?: { member: string, since: string } }} ServiceStats
+ * @typedef {{ services: ServiceStats[], fullness: number, retention: { warnings: string[] }, upgrade_advice?: string }} QueueStats
  * @typedef {{ name: string, cron: string, zone: string, service: string, next_at: string }} Schedule
  * @typedef {{ kind: string, text: string, ahead?: string }} Obstacle
  * @typedef {{ holder: string, service?: string, count: number, share: number }} SpaceUse
  * @typedef {{ loads: { service: string, obstacle?: Obstacle }[], space: SpaceUse[], ended_since?: string }} QueueHealth
- * @typedef {{ selection: number, count: number, of_others: number, descendants: number, not_permitted: number,
- *   stranded_children: number, unaffected: number, with_undos: number }} JobSelection
+ * @typedef {{ count: number, of_others: number, descendants: number, not_permitted: number, stranded_children: number,
+ *   unaffected: number, with_undos: number }} JobTally
+ * @typedef {JobTally & { selection: number }} JobSelection
+ * @typedef {{ service: string, error: string, failed: number, retrying: number, latest_at: string }} FailureGroup
+ * @typedef {{ changes: Record<string, JobTally>, failures: FailureGroup[], failure_groups: number }} Preview
  * @typedef {Content & { size: number, truncated?: boolean }} StoryValue
  * @typedef {{ kind: string, name?: string, at?: string, by?: string, by_name?: string, outcome?: string, missing?: true,
  *   value?: StoryValue, step?: string, until?: string, text?: string, choices?: string[], comment?: string, child?: string,
- *   code?: string, attempt?: number, question?: string }} StoryEvent
+ *   code?: string, attempt?: number, question?: string, cancelling?: true }} StoryEvent
  * @typedef {{ story: StoryEvent[], story_missing: number }} Story
  * @typedef {{ service: string, group: string, turns: number, updated_at: string }} ConversationInfo
  * @typedef {{ key: string, tool: string, arguments: string, state: string, after: number }} ToolCall

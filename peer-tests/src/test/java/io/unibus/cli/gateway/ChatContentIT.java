@@ -93,7 +93,7 @@ class ChatContentIT {
         call.send(PNG, Arrays.copyOfRange(png, png.length / 2, png.length));
     }
 
-    /** Ends one job more than a search looks at. */
+    /** Ends more jobs than the chart shows. */
     private void fill(JobQueue jobs) {
         jobs.work(ServiceOffer.named("scan").concurrency(64), this::scan);
         JobRequest plain = JobRequest.to("scan").text("plain");

@@ -61,7 +61,7 @@ class ChatFlowsIT {
         }
     }
 
-    /** Ends as many children after a plain job as a search looks at, and leaves more than a page of them open. */
+    /** Ends many children after a plain job, and leaves more than a page of them open. */
     private static void fill(JobQueue jobs) {
         JobRequest read = JobRequest.to("read");
         jobs.work(ServiceOffer.named("read").concurrency(64), job -> {

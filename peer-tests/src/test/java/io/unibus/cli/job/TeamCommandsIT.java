@@ -203,7 +203,8 @@ final class TeamCommandsIT {
         assertThat(released).containsExactlyInAnyOrder("failing", "single", "bulk");
         assertThat(run("job show shop --json " + single.id(), 0))
                 .contains("\"undo\":\"undone\"", "\"cancelled_by_name\":\"Bob\"");
-        assertThat(run("job show shop " + single.id(), 0)).contains("ENDED cancelled, by Bob");
+        assertThat(run("job show shop " + single.id(), 0))
+                .containsSubsequence("CANCEL by Bob", "UNDO ", "ENDED cancelled, by Bob");
         assertThat(run("job list shop --service order", 0)).contains("failed (declined, undone)");
     }
 

@@ -48,6 +48,10 @@ public final class StoryRows {
     private void add(StoryEvent event) {
         if (event instanceof StoryEvent.Step step) {
             row(event, step.isFailure() ? "FAILED STEP" : "STEP", step.name());
+        } else if (event instanceof StoryEvent.Undo undo) {
+            row(event, undo.isFailure() ? "FAILED UNDO" : "UNDO", undo.name());
+        } else if (event instanceof StoryEvent.Cancel) {
+            row(event, "CANCEL", event.source().sender().isPresent() ? "by " + senderOf(event) : "");
         } else if (event instanceof StoryEvent.Sleep sleep) {
             row(event, "SLEEP", sleep.name() + ", until " + JobCells.time(sleep.until()));
         } else if (event instanceof StoryEvent.Question question) {
@@ -63,11 +67,8 @@ public final class StoryRows {
         } else if (event instanceof StoryEvent.AskAgain request) {
             row(event, "ASK AGAIN", "requested by " + senderOf(event) + ": " + request.name());
         } else if (event instanceof StoryEvent.Child child) {
-            row(
-                    event,
-                    "CHILD",
-                    child.id() + " " + JobCells.withError(JsonViews.word(child.outcome()), child.code()) + " "
-                            + child.name());
+            String outcome = child.isCancelling() ? "cancelling" : JsonViews.word(child.outcome());
+            row(event, "CHILD", child.id() + " " + JobCells.withError(outcome, child.code()) + " " + child.name());
         } else if (event instanceof StoryEvent.FailedAttempt error) {
             row(
                     event,

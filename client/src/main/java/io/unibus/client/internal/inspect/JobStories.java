@@ -4,6 +4,7 @@ import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobSearch;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,9 @@ public interface JobStories {
 
     /** Lists jobs as {@link io.unibus.client.job.JobQueue#list(Set, int)} does, if need be only those of one service. */
     List<JobDetails> list(Set<JobPhase> phases, Optional<String> service, int limit);
+
+    /** Searches as {@link io.unibus.client.job.JobQueue#search} does. */
+    JobSearch search(JobScope scope);
 
     /** Returns the latest job with a key of each submitter and service. */
     List<JobInfo> withKey(String key);

@@ -1,6 +1,7 @@
 package io.unibus.client.internal.inspect;
 
 import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQuery;
 import io.unibus.client.job.JobQueue;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +30,12 @@ public interface QueueAdmin {
     List<ServiceLoad> loads();
 
     /** Returns the failed jobs, and those that wait for another attempt, by service and last error. The largest group is first. */
-    List<FailureGroup> failures();
+    default List<FailureGroup> failures() {
+        return failures(JobScope.of(JobQuery.all()));
+    }
+
+    /** Returns those groups for the jobs of a scope. */
+    List<FailureGroup> failures(JobScope scope);
 
     /** Returns the state of the queue in the text format of Prometheus. It may ask who is present. */
     String metrics();
@@ -50,4 +56,7 @@ public interface QueueAdmin {
 
     /** Finds the jobs to which a change would apply, and changes nothing. Phases that the change does not take match no job. */
     JobSelection select(JobChange change, Set<JobPhase> phases, Optional<String> service);
+
+    /** Finds the jobs of a scope to which a change would apply. */
+    JobSelection select(JobChange change, JobScope scope);
 }

@@ -67,6 +67,12 @@ public sealed interface StoryEvent {
     /** A step. The value of a kept failure is its code, a line feed and its message. */
     record Step(Source source, String name, String storedName, boolean isFailure) implements StoryEvent {}
 
+    /** The undo of the step with a name. */
+    record Undo(Source source, String name, boolean isFailure) implements StoryEvent {}
+
+    /** A cancel that has not ended the job at once, since it must stop or undo first. The queue keeps no time for it. */
+    record Cancel(Source source) implements StoryEvent {}
+
     record Sleep(Source source, String name, Instant until) implements StoryEvent {}
 
     record Question(
@@ -92,8 +98,12 @@ public sealed interface StoryEvent {
     /** A request to ask a question anew. */
     record AskAgain(Source source, String name, String question) implements StoryEvent {}
 
-    /** A child at its end, or at its spawn while it is open. */
-    record Child(Source source, String name, String id, JobOutcome outcome, Optional<String> code)
+    /**
+     * A child at its end, or at its spawn while it is open.
+     *
+     * @param isCancelling whether it was cancelled, and has not stopped or undone its steps yet
+     */
+    record Child(Source source, String name, String id, JobOutcome outcome, Optional<String> code, boolean isCancelling)
             implements StoryEvent {}
 
     record FailedAttempt(Source source, int attempt, String code, String text) implements StoryEvent {}

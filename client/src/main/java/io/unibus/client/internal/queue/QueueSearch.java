@@ -2,6 +2,8 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.inspect.JobScope;
+import io.unibus.client.internal.queue.admin.ScopeFilter;
 import io.unibus.client.internal.queue.archive.BlockFilter;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -27,17 +29,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Finds and lists the jobs of a queue, also those that have left its ledger. Thread-safe. */
 final class QueueSearch {
-    private static final Pattern ID_FORM = Pattern.compile("[0-9a-f]{6,32}");
     private static final int MAX_WITH_KEY = 1_000;
 
     private record KeyScope(Endpoint submitter, String service) {}
@@ -60,12 +59,9 @@ final class QueueSearch {
 
     Optional<JobHandle> find(String id) {
         idling.awaitStart();
-        String digits = id.toLowerCase(Locale.ROOT);
-        if (!ID_FORM.matcher(digits).matches()) {
-            return Optional.empty();
-        }
-        Optional<LedgerJob> job =
-                digits.length() == BinaryId.DIGITS ? find(BinaryId.parse(digits)) : findByPrefix(digits);
+        Optional<LedgerJob> job = JobScope.idDigitsOf(id)
+                .flatMap(digits ->
+                        digits.length() == BinaryId.DIGITS ? find(BinaryId.parse(digits)) : findByPrefix(digits));
         synchronized (live) {
             return job.filter(views::isKept).map(found -> handles.create(found, false));
         }
@@ -106,12 +102,13 @@ final class QueueSearch {
                 .toList();
     }
 
-    JobSearch search(JobQuery query) {
+    JobSearch search(JobScope scope) {
         idling.noteUse();
-        return new QueueScan(log, query, new QueueScan.JobViews() {
+        ScopeFilter filter = new ScopeFilter(scope, live, views);
+        return new QueueScan(log, scope, new QueueScan.JobViews() {
             @Override
             public boolean isShown(LedgerJob job) {
-                return query.phases().contains(views.phaseOf(job)) && views.isKept(job);
+                return filter.isInState(job);
             }
 
             @Override

@@ -2,9 +2,11 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.inspect.JobScope;
 import io.unibus.client.internal.inspect.JobStories;
 import io.unibus.client.internal.inspect.JobStory;
 import io.unibus.client.internal.inspect.StoryFeed;
+import io.unibus.client.internal.queue.archive.BlockFilter;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.DeletionMarks;
 import io.unibus.client.internal.queue.log.QueueLog;
@@ -16,6 +18,7 @@ import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobSearch;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -46,7 +49,13 @@ final class QueueStories implements JobStories {
         synchronized (log.live()) {
             outline = JobOutline.of(log.live().state(), job, views.detailsOf(job));
         }
-        return reader.storyOf(outline, valueBytes);
+        return reader.storyOf(outline.withChildren(findLeft(outline.unknownChildren())), valueBytes);
+    }
+
+    private List<LedgerJob> findLeft(Set<BinaryId> ids) {
+        return ids.isEmpty()
+                ? List.of()
+                : log.ended().latest(BlockFilter.ANY.ids(ids), job -> ids.contains(job.id()), ids.size(), ids.size());
     }
 
     @Override
@@ -62,6 +71,11 @@ final class QueueStories implements JobStories {
     @Override
     public List<JobDetails> list(Set<JobPhase> phases, Optional<String> service, int limit) {
         return search.list(phases, service, limit);
+    }
+
+    @Override
+    public JobSearch search(JobScope scope) {
+        return search.search(scope);
     }
 
     @Override

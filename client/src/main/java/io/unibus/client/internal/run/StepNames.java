@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 public final class StepNames {
     private static final Pattern DERIVED = Pattern.compile(" ↻[0-9]+\\z");
     private static final Pattern FAILURE = Pattern.compile("(?s)(.*) ↻0?failed");
+    private static final Pattern UNDO = Pattern.compile("(?s)(.*) ↻0?undo");
     private static final Pattern QUESTION_ID = Pattern.compile(" ↻[0-9a-f]{32}");
     private static final int MAX_LENGTH = 256;
     private static final String QUESTION_PREFIX = "ask ";
@@ -80,7 +81,12 @@ public final class StepNames {
     }
 
     public static boolean isOfUndo(String stored) {
-        return stored.endsWith(" ↻undo") || stored.endsWith(" ↻0undo");
+        return undoneStepOf(stored).isPresent();
+    }
+
+    /** Returns the step whose undo has this name. */
+    public static Optional<String> undoneStepOf(String stored) {
+        return Optional.of(UNDO.matcher(stored)).filter(Matcher::matches).map(parts -> parts.group(1));
     }
 
     /** Returns those of a job's steps that have an undo, which is not among them. */

@@ -4,10 +4,10 @@ import io.unibus.client.CallException;
 import io.unibus.client.internal.inspect.ErrorNames;
 import io.unibus.client.internal.inspect.FailureGroup;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
-import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.view.QueueViews;
 import io.unibus.client.job.JobDetails.AttemptError;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -22,10 +22,10 @@ final class FailureCensus {
 
     private FailureCensus() {}
 
-    static List<FailureGroup> of(LedgerState state, QueueViews views) {
+    static List<FailureGroup> of(Collection<LedgerJob> jobs, QueueViews views) {
         Map<List<String>, FailureGroup> groups = new HashMap<>();
-        for (LedgerJob job : state.jobs()) {
-            if (isRetrying(job) || (job.status() == LedgerJob.Status.FAILED && views.isKept(job))) {
+        for (LedgerJob job : jobs) {
+            if (isCounted(job, views)) {
                 FailureGroup one = groupOf(job, views);
                 groups.merge(List.of(one.service(), one.code(), one.error()), one, FailureCensus::sum);
             }
@@ -33,14 +33,18 @@ final class FailureCensus {
         return groups.values().stream().sorted(LARGEST_FIRST).toList();
     }
 
+    static boolean isCounted(LedgerJob job, QueueViews views) {
+        return isRetrying(job) || (job.status() == LedgerJob.Status.FAILED && views.isKept(job));
+    }
+
     /** Returns whether a job waits for another attempt. A run that ends without a failure gives its attempt back. */
-    private static boolean isRetrying(LedgerJob job) {
+    static boolean isRetrying(LedgerJob job) {
         return job.status() == LedgerJob.Status.WAITING
                 && !job.isAsleep()
                 && job.attempts() > (job.isUndoing() ? job.undo().attempts() : 0);
     }
 
-    private static FailureGroup groupOf(LedgerJob job, QueueViews views) {
+    static FailureGroup groupOf(LedgerJob job, QueueViews views) {
         AttemptError last = views.errorsOf(job).stream()
                 .reduce((earlier, later) -> later)
                 .orElseGet(() -> unstoredErrorOf(job));

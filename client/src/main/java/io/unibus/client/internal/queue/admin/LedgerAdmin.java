@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.admin;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.inspect.FailureGroup;
 import io.unibus.client.internal.inspect.JobChange;
+import io.unibus.client.internal.inspect.JobScope;
 import io.unibus.client.internal.inspect.JobSelection;
 import io.unibus.client.internal.inspect.JobStories;
 import io.unibus.client.internal.inspect.QueueAdmin;
@@ -131,8 +132,10 @@ public final class LedgerAdmin implements QueueAdmin {
     }
 
     @Override
-    public List<FailureGroup> failures() {
-        return idling.atEnd(state -> FailureCensus.of(state, views));
+    public List<FailureGroup> failures(JobScope scope) {
+        ScopeFilter filter = new ScopeFilter(scope, log.live(), views);
+        return idling.atEnd(
+                state -> FailureCensus.of(state.jobs().stream().filter(filter).toList(), views));
     }
 
     @Override
@@ -155,11 +158,22 @@ public final class LedgerAdmin implements QueueAdmin {
 
     @Override
     public JobSelection select(JobChange change, Set<JobPhase> phases, Optional<String> service) {
+        return select(
+                change,
+                job -> views.isKept(job)
+                        && phases.contains(views.phaseOf(job))
+                        && service.map(job.terms().service()::equals).orElse(true));
+    }
+
+    @Override
+    public JobSelection select(JobChange change, JobScope scope) {
+        return select(change, new ScopeFilter(scope, log.live(), views));
+    }
+
+    private JobSelection select(JobChange change, Predicate<LedgerJob> chosen) {
         new JobControls(log).requireSupported(change);
-        Set<JobPhase> wanted = change.phases().stream().filter(phases::contains).collect(Collectors.toSet());
-        Predicate<LedgerJob> matches = job -> views.isKept(job)
-                && wanted.contains(views.phaseOf(job))
-                && service.map(job.terms().service()::equals).orElse(true);
+        Set<JobPhase> phases = change.phases();
+        Predicate<LedgerJob> matches = job -> phases.contains(views.phaseOf(job)) && chosen.test(job);
         return idling.atEnd(state -> LedgerSelection.of(log, idling, change, matches));
     }
 }

@@ -95,6 +95,12 @@ public final class BlockFilter {
         return anyOf("key", Stream.of(key));
     }
 
+    /** Requires a key, or an id that begins with six or more hexadecimal digits. */
+    public BlockFilter keyOrIdPrefix(String key, String digits) {
+        IntStream either = IntStream.of(of("key", key), HexFormat.fromHexDigits(digits, 0, DIGITS));
+        return new BlockFilter(ids, with(traits, either), earliest, latest);
+    }
+
     public BlockFilter group(String group) {
         return anyOf("group", Stream.of(group));
     }

@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue.search;
 
 import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.inspect.JobScope;
 import io.unibus.client.internal.queue.archive.BlockFilter;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.record.JobTerms;
@@ -10,16 +11,19 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tests jobs against a query, except for their phases, which depend on the clock. Immutable. */
+/** Tests jobs against a scope, except for its phases, trouble and failure, which depend on the state of the queue. Immutable. */
 public final class JobFilter {
     private static final Map<JobPhase, LedgerJob.Status> ENDS = Map.of(
             JobPhase.DONE, LedgerJob.Status.DONE,
             JobPhase.FAILED, LedgerJob.Status.FAILED,
             JobPhase.CANCELLED, LedgerJob.Status.CANCELLED);
 
+    private final JobScope scope;
     private final JobQuery query;
+    private final Optional<String> idDigits;
     final BlockFilter clues;
 
     /** The earliest and the latest time of a job that can match. */
@@ -27,13 +31,25 @@ public final class JobFilter {
 
     private final long latest;
 
-    JobFilter(JobQuery query) {
-        this.query = query;
+    public JobFilter(JobScope scope) {
+        this.scope = scope;
+        this.query = scope.query();
+        this.idDigits = scope.idOrKey().flatMap(JobScope::idDigitsOf);
         this.earliest = query.since().map(JobFilter::millisOf).orElse(0L);
         this.latest = Math.min(
                 query.until().map(time -> millisOf(time) - 1).orElse(Long.MAX_VALUE),
                 query.after().map(JobPlace::parse).map(JobPlace::time).orElse(Long.MAX_VALUE));
-        this.clues = cluesOf(query).ended(earliest, latest);
+        this.clues = cluesOf(scope).ended(earliest, latest);
+    }
+
+    private static BlockFilter cluesOf(JobScope scope) {
+        BlockFilter ofQuery = cluesOf(scope.query());
+        BlockFilter clues = scope.group().map(ofQuery::group).orElse(ofQuery);
+        return scope.idOrKey()
+                .map(text -> JobScope.idDigitsOf(text)
+                        .map(digits -> clues.keyOrIdPrefix(text, digits))
+                        .orElseGet(() -> clues.key(text)))
+                .orElse(clues);
     }
 
     /** Returns the clues of a query, apart from its times. */
@@ -65,7 +81,7 @@ public final class JobFilter {
         return time.isBefore(Instant.EPOCH) ? 0 : time.toEpochMilli();
     }
 
-    boolean matches(LedgerJob job) {
+    public boolean matches(LedgerJob job) {
         JobTerms terms = job.terms();
         long time = JobPlace.timeOf(job);
         return time >= earliest
@@ -74,7 +90,15 @@ public final class JobFilter {
                 && query.key().map(key -> key.equals(terms.givenKey())).orElse(true)
                 && query.tenant().map(terms.team().tenant()::equals).orElse(true)
                 && terms.team().tags().entrySet().containsAll(query.tags().entrySet())
+                && scope.group().map(terms.group()::equals).orElse(true)
+                && scope.idOrKey().map(text -> hasIdOrKey(job, text)).orElse(true)
                 && query.error().map(text -> hasError(job, text)).orElse(true);
+    }
+
+    private boolean hasIdOrKey(LedgerJob job, String text) {
+        return text.equals(job.terms().givenKey())
+                || idDigits.filter(digits -> job.id().toString().startsWith(digits))
+                        .isPresent();
     }
 
     private static boolean hasError(LedgerJob job, String text) {

@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue.search;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.inspect.JobScope;
 import io.unibus.client.internal.queue.archive.JobBlock;
 import io.unibus.client.internal.queue.archive.SegmentReader;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -8,7 +9,6 @@ import io.unibus.client.internal.queue.log.EndedJobs;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.ArchiveFile;
 import io.unibus.client.job.JobDetails;
-import io.unibus.client.job.JobQuery;
 import io.unibus.client.job.JobSearch;
 import java.time.Instant;
 import java.util.Comparator;
@@ -29,7 +29,7 @@ import java.util.TreeMap;
 public final class QueueScan implements JobSearch {
     /** The ways in which a queue shows its jobs. */
     public interface JobViews {
-        /** Returns whether a job has one of the query's phases now, and is neither too old nor deleted. */
+        /** Returns whether a job is in a wanted state now, and is neither too old nor deleted. */
         boolean isShown(LedgerJob job);
 
         JobDetails detailsOf(LedgerJob job);
@@ -61,12 +61,12 @@ public final class QueueScan implements JobSearch {
     private Optional<Instant> lostUntil = Optional.empty();
     private boolean hasMetDamage;
 
-    public QueueScan(QueueLog log, JobQuery query, JobViews views) {
+    public QueueScan(QueueLog log, JobScope scope, JobViews views) {
         this.log = log;
         this.segments = log.archive().segments();
-        this.filter = new JobFilter(query);
+        this.filter = new JobFilter(scope);
         this.views = views;
-        this.last = query.after().map(JobPlace::parse);
+        this.last = scope.query().after().map(JobPlace::parse);
     }
 
     @Override

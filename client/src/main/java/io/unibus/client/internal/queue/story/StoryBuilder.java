@@ -1,9 +1,11 @@
 package io.unibus.client.internal.queue.story;
 
 import io.unibus.client.CallException;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.inspect.JobStory;
 import io.unibus.client.internal.inspect.StoryEvent;
+import io.unibus.client.internal.queue.ledger.JobUndo;
 import io.unibus.client.internal.queue.ledger.LedgerChild;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSignal;
@@ -42,6 +44,7 @@ final class StoryBuilder {
         StoryBuilder builder = new StoryBuilder(outline, records);
         builder.addRecorded();
         builder.addUnrecorded();
+        builder.addCancel();
         List<StoryEvent> events = new ArrayList<>();
         events.add(builder.submission());
         builder.placed.forEach(one -> events.add(one.event()));
@@ -80,8 +83,7 @@ final class StoryBuilder {
     private void addUnrecorded() {
         for (LedgerChild child : outline.children()) {
             if (child.result().isEmpty()) {
-                Optional<Instant> time =
-                        Optional.ofNullable(outline.childTimes().get(child.id()));
+                Optional<Instant> time = outline.stateOf(child.id()).time();
                 insert(childOf(child, fromLedger(time)), child.origin().token());
             }
         }
@@ -91,6 +93,24 @@ final class StoryBuilder {
                             fromLedger(Optional.of(error.time())), error.attempt(), error.code(), error.text()),
                     0);
         }
+    }
+
+    /** Puts a cancel before the first thing that it has caused. The end tells of a cancel that no undo has followed. */
+    private void addCancel() {
+        JobUndo undo = outline.undo();
+        if (details.isCancelling() || (undo.hasBegun() && undo.cause().isEmpty())) {
+            long before =
+                    placed.stream().takeWhile(one -> !followsCancel(one.event())).count();
+            placed.add((int) before, new Placed(new StoryEvent.Cancel(cancellation(Optional.empty())), 0, 0));
+        }
+    }
+
+    private boolean followsCancel(StoryEvent event) {
+        return event instanceof StoryEvent.Undo
+                || (event instanceof StoryEvent.FailedAttempt error && outline.isAttemptOfUndos(error.attempt()))
+                || (event instanceof StoryEvent.Child child
+                        && child.source().time().isPresent()
+                        && outline.stateOf(BinaryId.parse(child.id())).isCancelledByParent());
     }
 
     private void insert(StoryEvent event, long token) {
@@ -109,7 +129,10 @@ final class StoryBuilder {
             return new StoryEvent.Sleep(source.withoutValue(), step.name(), Instant.ofEpochMilli(until.get()));
         }
         Optional<String> failed = StepNames.failedStepOf(step.name());
-        return new StoryEvent.Step(source, failed.orElse(step.name()), step.name(), failed.isPresent());
+        String name = failed.orElse(step.name());
+        return StepNames.undoneStepOf(name)
+                .<StoryEvent>map(undone -> new StoryEvent.Undo(source, undone, failed.isPresent()))
+                .orElseGet(() -> new StoryEvent.Step(source, name, step.name(), failed.isPresent()));
     }
 
     private StoryEvent childOf(LedgerChild child, StoryEvent.Source source) {
@@ -118,7 +141,8 @@ final class StoryBuilder {
                 child.name(),
                 child.id().toString(),
                 outcomeOf(child),
-                Optional.of(child.code()).filter(code -> !code.isEmpty()));
+                Optional.of(child.code()).filter(code -> !code.isEmpty()),
+                outline.stateOf(child.id()).isCancelling());
     }
 
     private StoryEvent.JobOutcome outcomeOf(LedgerChild child) {
@@ -152,13 +176,15 @@ final class StoryBuilder {
         StoryEvent.Source source = outline.result()
                 .map(result ->
                         records.sourceOf(result, details.ended(), details.info().worker()))
-                .orElseGet(() -> details.phase() == JobPhase.CANCELLED ? cancellation() : fromLedger(details.ended()));
+                .orElseGet(() -> details.phase() == JobPhase.CANCELLED
+                        ? cancellation(details.ended())
+                        : fromLedger(details.ended()));
         return new StoryEvent.Ended(source, outcome, details.info().error());
     }
 
-    private StoryEvent.Source cancellation() {
+    private StoryEvent.Source cancellation(Optional<Instant> time) {
         return new StoryEvent.Source(
-                details.ended(),
+                time,
                 details.cancelledBy(),
                 details.cancelledByName(),
                 Optional.empty(),
