@@ -35,6 +35,8 @@ def attributes(owner: type) -> Iterator[str]:
     """Yields the public attributes that the methods of a class assign, which only its source shows."""
     for node in ast.walk(ast.parse(inspect.getsource(owner))):
         match node:
+            case ast.AnnAssign(target=ast.Name(name), value=ast.Constant()) if issubclass(owner, Exception):
+                yield f"{name}: {ast.unparse(node.annotation)}"
             case ast.AnnAssign(target=ast.Attribute(value=ast.Name("self"), attr=name)) if not name.startswith("_"):
                 yield f"{name}: {ast.unparse(node.annotation)}"
             case ast.Assign(targets=[ast.Attribute(value=ast.Name("self"), attr=name)]) if not name.startswith("_"):

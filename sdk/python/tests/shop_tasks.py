@@ -41,7 +41,7 @@ async def weekday(day: date) -> tuple[date, int]:
 
 @app.task(bind=True)
 def plan(job: unibus.sync.IncomingJob, days: list[date]) -> list[int]:
-    job.step("note", lambda: weekday.options(key="from a task").submit(days[0]).id)
+    job.step("note", lambda: weekday.options(key="from a task").submit(days[0]).result())
     return [number for _, number in weekday.spawn_all(job, [{"day": day} for day in days]).results()]
 
 

@@ -35,6 +35,7 @@ class WorkerTest(BusTest):
         async with work("tests.shop_tasks", f"--concurrency={shop_tasks.THREADS}", "--metrics=127.0.0.1:0") as worker:
             plan = await shop_tasks.plan.asubmit([FRIDAY, SUNDAY])
             self.assertEqual(await plan.result(), [5, 7])
+            await worker.says("a task keeps its slot while it waits for weekday()")
             noted = await shop_tasks.weekday.options(key="from a task").asubmit(SUNDAY)
             self.assertEqual((noted.duplicate, await noted.result()), (True, (FRIDAY, 5)))
 

@@ -15,14 +15,15 @@ _OWN_WORDS = {"abandoned", "cancelled", "deadline", "expired", "removed"}  # as 
 class UnibusError(Exception):
     """A failure. Decide by `code`, such as ``room-not-found``; `message` is for people."""
 
+    may_be_stored: bool = False
+    """After a failed submission: true if the job may be stored all the same. If it is false, the job is not, and never will be."""
+
     def __init__(self, code: str, message: str) -> None:
         super().__init__(code, message)
         self.code = code
         self.message = message
         self.status: int | None = None
         """The HTTP status, if a node has refused."""
-        self.may_be_stored: bool = False
-        """After a failed submission: true if the job may be stored all the same. If it is false, the job is not, and never will be."""
         self._accepted: list[dict[str, Any]] = []
 
     def __str__(self) -> str:

@@ -2,15 +2,26 @@
 
 from __future__ import annotations
 
+import functools
+import logging
 from typing import TYPE_CHECKING, Generic, TypeVar
 
 from .. import _celery, _jobs
 from ..sync import _bus
 from ..sync._twins import run_here
 from ._durations import Duration, seconds
+from ._link import worker_connection
 from ._signature import TaskSignature
 
+_log = logging.getLogger("unibus")
+
 _R = TypeVar("_R")
+
+
+@functools.lru_cache(1000)
+def _warn_of_wait(task: str) -> None:
+    message = "a task keeps its slot while it waits for %s(), so enough of them stop this worker: write %s.spawn(job, ...) with bind=True"
+    _log.warning(message, task, task)
 
 
 class _Advising:
@@ -29,6 +40,8 @@ class AsyncTaskJob(_jobs.Job, _Advising, Generic[_R]):
 
     async def result(self, *, timeout: Duration | None = None) -> _R:  # type: ignore[override]  # the value in place of its content
         """Waits for what the task has returned, or raises the job's `CallError`. A time-out ends only the wait, as ``deadline``."""
+        if worker_connection.get():
+            _warn_of_wait(self._service)
         value: _R = self._signature.decode_result(await super().result(timeout=None if timeout is None else seconds("timeout", timeout)))
         return value
 
