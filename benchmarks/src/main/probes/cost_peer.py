@@ -5,6 +5,9 @@ first ROOM             makes one call there, and answers the milliseconds since 
 serve                  begins to answer calls
 call IN_FLIGHT MILLIS  makes calls of 1 KiB, and answers the replies a second
 work SLOTS             begins to work on jobs
+work-steps             begins to work on jobs with steps
+steps STEPS            runs one job with that many steps
+large JOBS             runs that many jobs of 256 KiB, one after the other
 count IN_FLIGHT JOBS   submits that many jobs of 1 KiB, and answers the results a second
 submit IN_FLIGHT JOBS  submits them without awaiting results, and answers the receipts a second. A further word is their group
 """
@@ -25,6 +28,11 @@ async def do_nothing(_job: unibus.IncomingJob) -> None:
     pass
 
 
+async def take_steps(job: unibus.IncomingJob) -> None:
+    for number in range(int(job.text)):
+        await job.step(f"step{number}", lambda: BODY[:100])
+
+
 async def echo(call: unibus.IncomingCall) -> bytes:
     return await call.read()
 
@@ -33,8 +41,8 @@ async def make_call(room: unibus.Room) -> None:
     await room.request("echo", BODY)
 
 
-async def run_job(room: unibus.Room) -> None:
-    await (await room.submit("nothing", BODY)).result()
+async def run_job(room: unibus.Room, body: str = BODY) -> None:
+    await (await room.submit("nothing", body)).result()
 
 
 async def submit(group: str | None, room: unibus.Room) -> None:
@@ -72,6 +80,12 @@ async def main() -> None:
                     answer = await per_second(make_call, room, int(in_flight), lasting(int(millis)))
                 case ["work", slots]:
                     await room.work("nothing", do_nothing, concurrency=int(slots))
+                case ["work-steps"]:
+                    await room.work("steps", take_steps)
+                case ["steps", steps]:
+                    await (await room.submit("steps", steps)).result()
+                case ["large", jobs]:
+                    answer = await per_second(functools.partial(run_job, body=256 * BODY), room, 1, iter(range(int(jobs))))
                 case ["count", in_flight, jobs]:
                     answer = await per_second(run_job, room, int(in_flight), iter(range(int(jobs))))
                 case ["submit", in_flight, jobs, *group]:

@@ -26,6 +26,7 @@ enum BenchmarkPart {
     WAITS,
     STEPS,
     TURNS,
+    TASKS,
     FILES,
     FILE_MEMORY,
     FLOW_MEMORY,
@@ -87,6 +88,7 @@ enum BenchmarkPart {
             case GATEWAY -> new GatewayBenchmark(run).run();
             case COST -> CostBenchmark.run(run);
             case WAITS -> WaitBenchmark.run(run);
+            case TASKS -> TaskBenchmark.run(run);
             case TURNS -> TurnBenchmark.run(run);
             case STEPS -> StepBenchmark.run(run);
             case JOB_SEARCH -> JobSearchBenchmark.run(run);

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 enum BenchmarkRow {
     FILES(BenchmarkPart.COST), // first, so that they meet young nodes whatever else runs
     START(BenchmarkPart.COST),
+    COLD(BenchmarkPart.COST),
     ONE(BenchmarkPart.COST),
     FOUR(BenchmarkPart.COST),
     CALLS(BenchmarkPart.COST),
@@ -20,6 +21,7 @@ enum BenchmarkRow {
     ASKED(BenchmarkPart.WAITS),
     PARKING(BenchmarkPart.WAITS),
     SINGLE(BenchmarkPart.WAITS),
+    FIRST(BenchmarkPart.STEPS),
     RATE(BenchmarkPart.STEPS),
     SEQUENCE(BenchmarkPart.STEPS),
     SHORT(BenchmarkPart.STEPS),

@@ -34,6 +34,18 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
         void measure(BundleUnderTest own, BundleUnderTest old) throws Exception;
     }
 
+    /** Measurements of this tree's bundle. */
+    interface Measurement {
+        void measure(BundleUnderTest bundle) throws Exception;
+    }
+
+    /** Runs a measurement with a new node. */
+    static void alone(BenchmarkRun run, Measurement measurement) throws Exception {
+        try (NodeUnderTest node = startNode(run.root(), run.scratch().child("own"))) {
+            measurement.measure(of(run, run.root(), node));
+        }
+    }
+
     /** Runs a comparison, with a new node for each bundle. */
     static void besideRelease(BenchmarkRun run, Comparison comparison) throws Exception {
         Path release = BenchmarkRun.release();
@@ -85,7 +97,7 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
         return command(user, tree.resolve(BUNDLE + "/bin/unibus").toString(), words);
     }
 
-    private ProcessBuilder command(Profile user, String program, String... words) {
+    ProcessBuilder command(Profile user, String program, String... words) {
         ProcessBuilder builder = LineProcess.command(run, user.file(), program);
         builder.command().addAll(List.of(words));
         builder.environment().put("PATH", tree.resolve(BUNDLE + "/bin") + ":" + System.getenv("PATH"));

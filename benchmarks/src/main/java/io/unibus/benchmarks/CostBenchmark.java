@@ -44,6 +44,9 @@ final class CostBenchmark {
         if (run.wants(BenchmarkRow.START)) {
             measureStarts();
         }
+        if (run.wants(BenchmarkRow.COLD)) {
+            ColdBenchmark.compare(run, own, old);
+        }
         if (run.wants(BenchmarkRow.ONE) || run.wants(BenchmarkRow.FOUR)) {
             measureJobs();
         }

@@ -27,9 +27,9 @@ final class StepBenchmark {
      *
      * @param waitMillis the length of a wait in a turn, which must outlast the write that begins it
      */
-    private record Load(int steps, int turns, int waitMillis, int mebibytes) {
-        static final Load FULL = new Load(900, 100, 100, 400);
-        static final Load QUICK = new Load(20, 3, 1_000, 4);
+    private record Load(int steps, int turns, int waitMillis, int mebibytes, int firstMillis) {
+        static final Load FULL = new Load(900, 100, 100, 400, 10_000);
+        static final Load QUICK = new Load(20, 3, 1_000, 4, 500);
     }
 
     private interface Measurement {
@@ -63,6 +63,8 @@ final class StepBenchmark {
         }
     }
 
+    private record FirstRates(double first, double later) {}
+
     private record MemoryCost(double gateway, double gatewayPeak, double node) {}
 
     private StepBenchmark(BenchmarkRun run, BundleUnderTest own, BundleUnderTest old) {
@@ -77,6 +79,9 @@ final class StepBenchmark {
     }
 
     private void measure() throws Exception {
+        if (run.wants(BenchmarkRow.FIRST)) {
+            measureNewCrews();
+        }
         if (EnumSet.range(BenchmarkRow.RATE, BenchmarkRow.NEW).stream().anyMatch(run::wants)) {
             try (ProcessGroup group = new ProcessGroup()) {
                 measureTimes(startLineup(group));
@@ -91,6 +96,24 @@ final class StepBenchmark {
             if (run.wants(row)) {
                 measureMemory(row);
             }
+        }
+    }
+
+    private void measureNewCrews() throws Exception {
+        String what = "steps, 64 jobs in flight, ";
+        run.eachRound("steps of new programs", round -> {
+            ReleasePair<FirstRates> rates = inTurns(round, () -> firstRates(own), () -> firstRates(old));
+            rates.report(run, what + "in the first 10 s", MeasureUnit.PER_SECOND, FirstRates::first);
+            rates.report(run, what + "after 20 s", MeasureUnit.PER_SECOND, FirstRates::later);
+        });
+    }
+
+    private FirstRates firstRates(BundleUnderTest bundle) throws IOException, InterruptedException {
+        try (ProcessGroup group = new ProcessGroup()) {
+            StepCrew crew = StepCrew.startBundle(group, bundle);
+            double first = crew.stepsPerSecond(load.firstMillis());
+            crew.stepsPerSecond(load.firstMillis());
+            return new FirstRates(first, crew.stepsPerSecond(load.firstMillis() / 2));
         }
     }
 

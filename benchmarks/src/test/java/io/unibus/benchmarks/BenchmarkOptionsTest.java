@@ -51,7 +51,7 @@ final class BenchmarkOptionsTest {
         assertThat(options.rows()).containsExactlyInAnyOrder(BenchmarkRow.ONE, BenchmarkRow.FOUR);
         assertThat(options.cost().after()).isEqualTo(9);
         assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("cost", "--rows", "plain")))
-                .hasMessage("--rows needs some of files,start,one,four,calls,submissions,ports, not plain");
+                .hasMessage("--rows needs some of files,start,cold,one,four,calls,submissions,ports, not plain");
         assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("--rows", "one")))
                 .hasMessage("--rows needs a part that has rows, such as cost");
     }

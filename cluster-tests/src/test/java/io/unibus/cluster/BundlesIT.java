@@ -26,6 +26,33 @@ final class BundlesIT {
             asyncio.run(main())
             """;
 
+<<<<<<< HEAD
+=======
+    private static final String FORTY_JOBS = """
+            import asyncio, unibus.testing
+            async def answer(job):
+                return "done"
+            async def main():
+                with unibus.testing.TestBus() as bus:
+                    async with bus.queue("jobs", "worker") as (queue,), queue.work("answer", answer):
+                        for _ in range(40):
+                            await (await queue.submit("answer", "")).result()
+            asyncio.run(main())
+            """;
+
+    private static final String NODE_WORKER = """
+            import { connect } from 'unibus';
+            const bus = await connect();
+            const queue = await bus.room('team.jobs');
+            await queue.work('publish', async (job) => {
+              const draft = await job.step('draft', () => job.text.toUpperCase());
+              const answer = await job.ask('approve', `Publish ${draft}?`, { choices: ['Yes', 'No'] });
+              return `${draft}, approved by ${answer.senderName}`;
+            });
+            await bus.run({ drainMs: 30_000 });
+            """;
+
+>>>>>>> c0e486a58 (Measure cold gateways, and tasks beside plain work)
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -55,8 +82,29 @@ final class BundlesIT {
                     .contains("Main source: " + source);
         }
 
+<<<<<<< HEAD
         approveFirstJob(project, "tasks.py", GuideShell.block("tutorial.md", "python", "job.ask"), "../site/bin/unibus");
         approveFirstJob(project, "tasks.mts", GuideShell.block("tutorial.md", "ts", "job.ask"), "../node_modules/.bin/unibus");
+=======
+        if (tools.featureOf(jdk) >= FIRST_JDK_WITH_CACHE) {
+            assertFirstJobsAreCompiled(project);
+        }
+
+        String worker = GuideShell.block("tutorial.md", "python", "job.ask");
+        approveFirstJob(project, "worker.py", worker, "../site/bin/unibus dev -- python");
+        approveFirstJob(project, "worker.mjs", NODE_WORKER, "../node_modules/.bin/unibus dev -- node");
+>>>>>>> c0e486a58 (Measure cold gateways, and tasks beside plain work)
+    }
+
+    /** Asserts that Java still takes the methods to compile from the cache. By itself, it would wait for 400 calls. */
+    private void assertFirstJobsAreCompiled(Path project) throws IOException {
+        Files.writeString(project.resolve("jobs.py"), FORTY_JOBS);
+
+        withoutJava(project, "UNIBUS_JAVA_OPTS=-Xlog:jit+compilation=debug:file=compiled-%p.txt python jobs.py");
+
+        assertThat(withoutJava(project, "grep -h 'QueueLedger::apply ' compiled-*.txt"))
+                .as("the quick compiler's tier without profiles")
+                .containsPattern(" 2 +io.unibus");
     }
 
     /** Runs one file in an empty directory, and clicks its job to the end. */
