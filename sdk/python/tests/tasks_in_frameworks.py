@@ -6,8 +6,11 @@ import asyncio
 import contextlib
 import subprocess
 import sys
+import tempfile
 import unittest
 from collections.abc import Iterator
+from pathlib import Path
+from queue import SimpleQueue
 
 import django
 from django.conf import settings
@@ -18,7 +21,7 @@ from sqlalchemy.orm import Session, scoped_session, sessionmaker
 
 import unibus
 from tests import ROOT
-from unibus.testing import FakeQueue
+from unibus.testing import FakeQueue, TestBus
 
 settings.configure(DATABASES={alias: {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"} for alias in ("default", "other")})
 django.setup()
@@ -75,16 +78,30 @@ class CommitTest(unittest.TestCase):
             self.assertEqual(count_rows.submit().result(), 1)
             raise ZeroDivisionError
 
-    def test_failure_after_the_commit_is_logged_and_stops_no_other_callback(self) -> None:
+    def test_commit_raises_a_failure_that_waiting_does_not_cure(self) -> None:
         self.queue.close()
         self.addCleanup(app.close)
-        later: list[str] = []
-        with self.assertLogs("unibus", "ERROR") as logs, transaction.atomic():
-            note.submit_on_commit("secret")
-            transaction.on_commit(lambda: later.append("ran"))
-        self.assertEqual(later, ["ran"])
-        self.assertRegex(logs.output[0], r"a job of note\(\) is lost.*gateway-missing")
-        self.assertNotIn("secret", logs.output[0])
+        with self.assertRaisesRegex(unibus.UnibusError, "gateway-missing"), transaction.atomic():
+            note.submit_on_commit("lost")
+
+    def test_jobs_of_commits_outlast_an_outage_in_their_order(self) -> None:
+        self.queue.close()
+        with TestBus() as bus, bus.queue_sync("late.jobs", "shop") as (queue,), tempfile.TemporaryDirectory() as directory:
+            gate, launcher = Path(directory, "gate"), Path(directory, "unibus")
+            launcher.write_text(f'#!/bin/sh\nuntil [ -e "{gate}" ]; do sleep 0.05; done\nexec unibus "$@"\n')
+            launcher.chmod(0o700)
+            late = unibus.App("late.jobs", profile=bus.profile("shop"), executable=launcher, timeout=1)
+            mail = late.task(name="mail", group="to")(lambda to, text: None)
+            with self.assertLogs("unibus", "WARNING") as logs, transaction.atomic():
+                for number in range(3):
+                    mail.submit_on_commit("ann", f"secret {number}")
+            self.assertEqual(queue.jobs(), [])
+            gate.touch()
+            texts: SimpleQueue[str] = SimpleQueue()
+            with queue.work("mail", lambda job: texts.put(job.json()["text"])):
+                self.assertEqual([texts.get(timeout=120) for _ in range(3)], ["secret 0", "secret 1", "secret 2"])
+            late.close()
+        self.assertEqual([("not-sent" in line, "secret" in line) for line in logs.output], [(True, False)])
 
     def test_session_submits_only_what_is_committed(self) -> None:
         engine = create_engine("sqlite://")
@@ -127,7 +144,7 @@ class CommitTest(unittest.TestCase):
             self.queue.close()
             note.on_commit(session).submit("fails")
             beside = asyncio.create_task(asyncio.sleep(0))
-            with self.assertLogs("unibus", "ERROR"):
+            with self.assertRaisesRegex(unibus.UnibusError, "gateway-missing"):
                 await session.commit()
             self.assertTrue(beside.done())
             await session.remove()

@@ -22,6 +22,7 @@ from ..sync._twins import run_here
 from . import _django
 from ._definition import TaskDefinition
 from ._durations import Duration, seconds
+from ._late import LateJobs
 from ._link import AppLink
 from ._options import TaskOptions, checked, count
 from ._task import Task
@@ -86,6 +87,7 @@ class App:
             connect, profile=profile, identity=identity, url=url, ca=ca, state=state, options=options, executable=executable, hook=hook
         )
         self._links: dict[None, AppLink] = {}  # has at most one, and needs no lock, which a fork could find taken
+        self._late = LateJobs()
         self._fake_room: Callable[[bool], Room] | None = None
 
     def __repr__(self) -> str:
@@ -191,6 +193,7 @@ class App:
 
     def close(self) -> None:
         """Ends the connection of this process's submissions before the process does. A later use connects again."""
+        self._late.wait()
         if link := self._links.pop(None, None):
             link._close()
 

@@ -21,6 +21,7 @@ from ..sync._link import BlockingLink
 
 _T = TypeVar("_T")
 
+OUTAGE_CODES = frozenset({"unreachable", "outcome-unknown", "not-ready", "node-restarted", "history-unavailable", "gateway-lost"})
 _DEV_SIZE = Retention(max_bytes=256 << 20)
 
 worker_connection: contextvars.ContextVar[tuple[object, Connection] | None] = contextvars.ContextVar("worker_connection", default=None)

@@ -4,13 +4,10 @@ from __future__ import annotations
 
 import importlib
 import sys
-from collections.abc import Callable, Coroutine
 from typing import Any
 
 from ..sync._twins import run_here
-
-Submit = Callable[[bool], Coroutine[Any, Any, None]]
-"""Submits a job, and blocks instead of suspending if it is told to."""
+from ._late import Submit
 
 _INFO_KEY = "unibus.submissions"
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import dataclasses
 import functools
-import logging
 import math
 from collections.abc import Coroutine, Iterable, Mapping
 from typing import TYPE_CHECKING, Any, Generic, ParamSpec, Protocol, TypeVar, overload
@@ -21,12 +20,11 @@ from . import _django, _sqlalchemy
 from ._children import AsyncTaskChild, AsyncTaskChildren, Parent, TaskChild, TaskChildren
 from ._definition import TaskDefinition
 from ._jobs import AsyncTaskJob, TaskJob
+from ._late import LateJobs
 from ._options import SubmitOptions, checked
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
-
-_log = logging.getLogger("unibus")
 
 _P = ParamSpec("_P")
 _R = TypeVar("_R")
@@ -39,6 +37,7 @@ class TaskOwner(Protocol):
     """The app, as its tasks use it."""
 
     _timeout: float | None
+    _late: LateJobs
 
     async def _room(self, submission: Submission | None, *, blocks: bool) -> Room: ...
 
@@ -194,8 +193,8 @@ class Submitter(Generic[_P, _R]):
 class CommitSubmitter(Generic[_P]):
     """Submits a task after a commit, so that its job finds what the transaction has written. A rollback, also of a savepoint, drops it.
 
-    A submission that fails then is logged as an error, and not raised, since the commit stands. That failure, or a crash just after the
-    commit, loses the job. Write one that must not be lost into an outbox.
+    During an outage, the process keeps up to 10,000 such jobs, and submits them afterwards. Any other error of the submission is raised
+    by the commit, which stands. The end of the process loses what it has not stored, so write a job that must not be lost into an outbox.
     """
 
     def __init__(self, task: Submitter[_P, Any], session: object) -> None:
@@ -208,11 +207,7 @@ class CommitSubmitter(Generic[_P]):
         _wire.job_options(request)  # refuses wrong options while the transaction can still fail
 
         async def submit(blocks: bool) -> None:
-            try:
-                await self._task._submit(request, blocks=blocks)
-            except UnibusError as error:
-                fate = "may be lost" if error.may_be_stored else "is lost"
-                _log.error("a job of %s() %s, since its submission has failed after the commit: %s", request.service, fate, error)
+            await self._task._app._late.submit(request.service, lambda blocks: self._task._submit(request, blocks=blocks), blocks=blocks)
 
         if self._session is None or isinstance(self._session, str):
             _django.on_commit(self._session, lambda: run_here(submit(True)))

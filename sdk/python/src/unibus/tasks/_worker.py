@@ -27,7 +27,7 @@ from .._step_threads import after_thread_work
 from ..sync._handlers import in_thread
 from . import _django
 from ._definition import TaskDefinition
-from ._link import join_queue, worker_connection
+from ._link import OUTAGE_CODES, join_queue, worker_connection
 from ._options import picked
 from ._schedules import find_left_schedules, store_schedule
 
@@ -35,7 +35,6 @@ _log = logging.getLogger("unibus")
 
 _T = TypeVar("_T")
 
-_TRANSIENT = frozenset({"unreachable", "outcome-unknown", "not-ready", "node-restarted", "history-unavailable", "gateway-lost"})
 _PAUSE_SECONDS = 2
 _ECHO_SECONDS = 1  # a program that has started this one may pass on a signal that both have got
 _LIMITS = ("attempts", "retry_for", "backoff", "time_limit", "rate_limit", "tenant_concurrency", "tenant_rate")
@@ -148,7 +147,7 @@ class Worker:
             try:
                 return await work()
             except UnibusError as error:
-                if error.code not in _TRANSIENT or self._connection.gateway.ended.done():
+                if error.code not in OUTAGE_CODES or self._connection.gateway.ended.done():
                     raise
                 if error.code != reported:
                     reported = error.code

@@ -117,7 +117,7 @@ final class PythonSdkIT {
         requirePassing(SdkTools.pinned("python3").toString(), List.of("pydantic_values"));
     }
 
-    /** Needs no node. The pinned Python has the frameworks and mypy. */
+    /** The pinned Python has the frameworks and mypy. */
     @Test
     void tasksFitDjangoSqlAlchemyAndTheTypeChecker() {
         requirePassing(SdkTools.pinned("python3").toString(), List.of("tasks_in_frameworks"));

@@ -29,7 +29,7 @@ final class BlockPacker {
     private LongSummaryStatistics positions = new LongSummaryStatistics();
     private long packedBytes;
 
-    /** Is true after a block of noise. The search for repetitions takes longest there, and finds none. */
+    /** The last block was noise, in which the search for repetitions takes longest, and finds none. */
     private boolean followsNoise;
 
     /** @param traits passes on the clues of the entry, apart from that of its id */
