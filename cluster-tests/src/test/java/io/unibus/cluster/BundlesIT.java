@@ -26,8 +26,6 @@ final class BundlesIT {
             asyncio.run(main())
             """;
 
-<<<<<<< HEAD
-=======
     private static final String FORTY_JOBS = """
             import asyncio, unibus.testing
             async def answer(job):
@@ -40,19 +38,6 @@ final class BundlesIT {
             asyncio.run(main())
             """;
 
-    private static final String NODE_WORKER = """
-            import { connect } from 'unibus';
-            const bus = await connect();
-            const queue = await bus.room('team.jobs');
-            await queue.work('publish', async (job) => {
-              const draft = await job.step('draft', () => job.text.toUpperCase());
-              const answer = await job.ask('approve', `Publish ${draft}?`, { choices: ['Yes', 'No'] });
-              return `${draft}, approved by ${answer.senderName}`;
-            });
-            await bus.run({ drainMs: 30_000 });
-            """;
-
->>>>>>> c0e486a58 (Measure cold gateways, and tasks beside plain work)
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -82,18 +67,12 @@ final class BundlesIT {
                     .contains("Main source: " + source);
         }
 
-<<<<<<< HEAD
-        approveFirstJob(project, "tasks.py", GuideShell.block("tutorial.md", "python", "job.ask"), "../site/bin/unibus");
-        approveFirstJob(project, "tasks.mts", GuideShell.block("tutorial.md", "ts", "job.ask"), "../node_modules/.bin/unibus");
-=======
         if (tools.featureOf(jdk) >= FIRST_JDK_WITH_CACHE) {
             assertFirstJobsAreCompiled(project);
         }
 
-        String worker = GuideShell.block("tutorial.md", "python", "job.ask");
-        approveFirstJob(project, "worker.py", worker, "../site/bin/unibus dev -- python");
-        approveFirstJob(project, "worker.mjs", NODE_WORKER, "../node_modules/.bin/unibus dev -- node");
->>>>>>> c0e486a58 (Measure cold gateways, and tasks beside plain work)
+        approveFirstJob(project, "tasks.py", GuideShell.block("tutorial.md", "python", "job.ask"), "../site/bin/unibus");
+        approveFirstJob(project, "tasks.mts", GuideShell.block("tutorial.md", "ts", "job.ask"), "../node_modules/.bin/unibus");
     }
 
     /** Asserts that Java still takes the methods to compile from the cache. By itself, it would wait for 400 calls. */
