@@ -9,7 +9,7 @@ from unibus.testing import FakeQueue
 
 class FakeQueueTest(Test):
     def setUp(self) -> None:
-        self.app = unibus.App("shop.jobs", executable="/absent")
+        self.app = unibus.App("shop.jobs", profile="none", executable="/absent")
         self.queue = FakeQueue(self.app)
         self.effects: list[object] = []
 
