@@ -323,6 +323,7 @@ final class GatewayApiIT {
     private static void useSchedules(DescribedProgram alice) throws Exception {
         alice.ask("schedules.set", QUEUE + ",'name':'often','cron':'* * * * * *','service':'tick'");
         alice.ask("jobs.get", QUEUE + "," + idOf(alice.item(alice.open("work", QUEUE + ",'service':'tick'"))));
+        alice.ask("schedules.set", QUEUE + ",'name':'often','cron':'@yearly','service':'tick','tags':{'by':'code'}");
         alice.ask("schedules.list", QUEUE);
         alice.ask("schedules.remove", QUEUE + ",'name':'often'");
     }
