@@ -106,7 +106,7 @@ public final class DevCommand extends PageCommand implements Callable<Integer> {
     }
 
     private int runWorker(DevEnvironment environment, PageQueue page, EndWatch end) {
-        String name = command.get(0);
+        String name = runsApp() ? "the worker" : command.get(0);
         try (WorkerProcess worker = WorkerProcess.start(environment.resolve(command), environment::applyTo)) {
             worker.onExit(end::exit);
             if (runsApp()) {
