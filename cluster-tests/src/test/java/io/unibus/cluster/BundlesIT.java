@@ -71,8 +71,10 @@ final class BundlesIT {
             assertFirstJobsAreCompiled(project);
         }
 
-        approveFirstJob(project, "tasks.py", GuideShell.block("tutorial.md", "python", "job.ask"), "../site/bin/unibus");
-        approveFirstJob(project, "tasks.mts", GuideShell.block("tutorial.md", "ts", "job.ask"), "../node_modules/.bin/unibus");
+        approveFirstJob(
+                project, "tasks.py", GuideShell.block("tutorial.md", "python", "job.ask"), "../site/bin/unibus");
+        approveFirstJob(
+                project, "tasks.mts", GuideShell.block("tutorial.md", "ts", "job.ask"), "../node_modules/.bin/unibus");
     }
 
     /** Asserts that Java still takes the methods to compile from the cache. By itself, it would wait for 400 calls. */
@@ -93,7 +95,8 @@ final class BundlesIT {
         Files.writeString(empty.resolve(file), tasks);
         DevRun dev = DevRun.start(
                 scenario,
-                shellWithoutJava(project, "exec %1$s dev -- %1$s work %2$s".formatted(command, file)).directory(empty.toFile()));
+                shellWithoutJava(project, "exec %1$s dev -- %1$s work %2$s".formatted(command, file))
+                        .directory(empty.toFile()));
 
         clicks.run(dev.awaitLink());
 

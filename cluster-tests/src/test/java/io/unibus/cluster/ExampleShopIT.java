@@ -19,6 +19,7 @@ final class ExampleShopIT {
         GuideShell shell = new GuideShell(scenario);
         shell.joinNewBus("--bus-auth", "enforce");
 
-        new SdkTools(scenario).run(shell.shell("mkdir shop; cd shop; exec '%s' '%s' %s".formatted(python, DRIVER, host)));
+        new SdkTools(scenario)
+                .run(shell.shell("mkdir shop; cd shop; exec '%s' '%s' %s".formatted(python, DRIVER, host)));
     }
 }

@@ -44,7 +44,8 @@ final class ReadmeProgramsTest {
 
     @Test
     void theReadmeShowsTheFirstTaskOfTheGuide() throws IOException {
-        assertThat(Files.readString(ROOT.resolve("README.md"))).contains(GuideShell.block("tasks.md", "python", "App("));
+        assertThat(Files.readString(ROOT.resolve("README.md")))
+                .contains(GuideShell.block("tasks.md", "python", "App("));
     }
 
     @ParameterizedTest

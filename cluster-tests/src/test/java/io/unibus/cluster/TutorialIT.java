@@ -114,14 +114,14 @@ final class TutorialIT {
     /** Starts the first block that contains the text, and waits for the output that the page shows after it. */
     private Terminal type(Path machine, String text, String input) throws IOException {
         MatchResult block = take(text);
-        String command = block.group(1)
-                .replaceAll("10\\.0\\.0\\.1:\\d+", "127.0.0.1:0")
-                .replace("tasks.py", taskFile);
+        String command =
+                block.group(1).replaceAll("10\\.0\\.0\\.1:\\d+", "127.0.0.1:0").replace("tasks.py", taskFile);
         String name = scenario.nextName("terminal");
         Path output = machine.resolve(name + ".out");
         Path errors = scenario.logs().resolve(name + ".err");
         // A program replaces its shell, so that it gets the test's signals.
-        String script = typedBefore + command.replace(" PID", " $PID").replaceFirst("^(?=unibus|python3|node)", "exec ");
+        String script =
+                typedBefore + command.replace(" PID", " $PID").replaceFirst("^(?=unibus|python3|node)", "exec ");
         ProcessBuilder shell = tools.builder(List.of("bash", "-o", "pipefail", "-c", script))
                 .directory(machine.toFile())
                 .redirectInput(
@@ -129,7 +129,8 @@ final class TutorialIT {
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile());
         shell.environment().put("XDG_CONFIG_HOME", machine.resolve("config").toString());
-        shell.environment().merge("PATH", SdkTools.pinned("node").resolveSibling("") + ":", (rest, first) -> first + rest);
+        shell.environment()
+                .merge("PATH", SdkTools.pinned("node").resolveSibling("") + ":", (rest, first) -> first + rest);
         Process process = shell.start();
         scenario.closeAfterwards(process::destroyForcibly);
 

@@ -53,7 +53,8 @@ final class WatchingIT {
                 .redirectError(scenario.logs().resolve("console-on-host.err").toFile())
                 .start();
         try {
-            String linkOnHost = consoleOnHost.inputReader(StandardCharsets.UTF_8).readLine();
+            String linkOnHost =
+                    consoleOnHost.inputReader(StandardCharsets.UTF_8).readLine();
             Path redirect = awaitOpened();
             script.on("kill node1", () -> {
                         cluster.node(1).killHost();

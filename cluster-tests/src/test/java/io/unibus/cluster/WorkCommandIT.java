@@ -47,12 +47,16 @@ final class WorkCommandIT {
         Path python = Files.createDirectories(project().resolve("venv/bin")).resolve("python3.12");
         Files.setPosixFilePermissions(
                 Files.writeString(python, INTERPRETER), PosixFilePermissions.fromString("rwx------"));
-        Path launcher = Files.createDirectories(project().resolve("venv/lib/python3.12/site-packages/unibus_bundle/bin"))
+        Path launcher = Files.createDirectories(
+                        project().resolve("venv/lib/python3.12/site-packages/unibus_bundle/bin"))
                 .resolve("unibus");
         Files.copy(Unibus.root().resolve("bin/unibus"), launcher);
-        ProcessBuilder work = new ProcessBuilder(
-                "sh", launcher.toString(), "work", "shop.tasks", "--only", "a,b", "--drain", "5m");
-        work.environment().put("UNIBUS_JAR", Unibus.root().resolve("node/target/unibus.jar").toString());
+        ProcessBuilder work =
+                new ProcessBuilder("sh", launcher.toString(), "work", "shop.tasks", "--only", "a,b", "--drain", "5m");
+        work.environment()
+                .put(
+                        "UNIBUS_JAR",
+                        Unibus.root().resolve("node/target/unibus.jar").toString());
         work.environment().put("UNIBUS_PROFILE_SECRET", "somebody");
 
         DevRun run = DevRun.start(scenario, work);
@@ -103,7 +107,10 @@ final class WorkCommandIT {
 
     private DevRun start(String... arguments) throws IOException {
         return DevRun.start(
-                scenario, scenario.unibus().builder(List.of(arguments)).directory(project().toFile()));
+                scenario,
+                scenario.unibus()
+                        .builder(List.of(arguments))
+                        .directory(project().toFile()));
     }
 
     private Path project() throws IOException {

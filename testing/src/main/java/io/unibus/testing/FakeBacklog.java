@@ -49,7 +49,8 @@ final class FakeBacklog {
     synchronized FakeEntry add(FakeEntry entry) {
         JobRequest request = entry.request();
         Optional<Name> key = request.key().map(name -> new Name(request.service(), name));
-        Optional<FakeEntry> holder = key.flatMap(this::holderOf).filter(earlier -> earlier.phase() != JobPhase.CANCELLED);
+        Optional<FakeEntry> holder =
+                key.flatMap(this::holderOf).filter(earlier -> earlier.phase() != JobPhase.CANCELLED);
         Optional<FakeEntry> rival = request.ifBusy() == IfBusy.WAIT ? Optional.empty() : lastOpenInGroupOf(entry);
         if (holder.isPresent() || (rival.isPresent() && request.ifBusy() == IfBusy.SKIP)) {
             return holder.or(() -> rival).orElseThrow();
@@ -131,7 +132,9 @@ final class FakeBacklog {
 
         int attemptsOf(JobRequest request) {
             int usual = offer.retryFor().isPresent() ? ATTEMPTS_OF_RETRY_FOR : request.attempts();
-            return request.hasChosenAttempts() ? request.attempts() : offer.attempts().orElse(usual);
+            return request.hasChosenAttempts()
+                    ? request.attempts()
+                    : offer.attempts().orElse(usual);
         }
 
         /** Returns without a wait, since handlers run only within a call of the test. */

@@ -221,7 +221,8 @@ final class FakeEntry {
     }
 
     private void fail(Exception thrown) {
-        boolean isCancel = thrown instanceof CallException call && call.code().equals(CallException.CANCELLED) && isCancelled();
+        boolean isCancel =
+                thrown instanceof CallException call && call.code().equals(CallException.CANCELLED) && isCancelled();
         String code = isCancel ? CallException.CANCELLED : FakeChildren.codeOf(thrown);
         synchronized (this) {
             phase = isCancel ? JobPhase.CANCELLED : JobPhase.FAILED;

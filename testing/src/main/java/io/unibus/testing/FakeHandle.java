@@ -42,7 +42,8 @@ record FakeHandle(FakeEntry entry, boolean isDuplicate, FakeBacklog backlog) imp
         if (last.isOpen()) {
             throw new CallException(
                     CallException.DEADLINE,
-                    "the job of " + last.request().service() + " is still open in the fake queue: give its service a handler"
+                    "the job of " + last.request().service()
+                            + " is still open in the fake queue: give its service a handler"
                             + " with work, and give it and the earlier jobs of its group what they wait for");
         }
         last.takeFailure(); // it is thrown here, and so not by the next drain

@@ -139,7 +139,8 @@ class FakeQueueTest {
         JobHandle job = queue.submit("mail", "");
 
         assertThatThrownBy(() -> job.await(LIMIT))
-                .isInstanceOfSatisfying(CallException.class, e -> assertThat(e.code()).isEqualTo("no-address"));
+                .isInstanceOfSatisfying(
+                        CallException.class, e -> assertThat(e.code()).isEqualTo("no-address"));
         assertThat(job.info().attempts()).isOne();
         queue.drain();
     }

@@ -21,7 +21,8 @@ final class SubmitTimer {
      * @param submission gets the queue and its time-out
      * @throws UnreachableException when the connection takes the whole time. Nothing is submitted then.
      */
-    static void run(Duration limit, Consumer<Consumer<JobQueue>> connection, BiConsumer<JobQueue, Duration> submission) {
+    static void run(
+            Duration limit, Consumer<Consumer<JobQueue>> connection, BiConsumer<JobQueue, Duration> submission) {
         long start = System.nanoTime();
         CompletableFuture<Boolean> isInTime =
                 new CompletableFuture<Boolean>().completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);

@@ -41,8 +41,9 @@ public final class WorkCommand extends BaseCommand implements Callable<Integer> 
 
     @Parameters(
             paramLabel = "TARGET",
-            description = "A Python module or file, like shop.tasks or tasks.py, or a file that ends in .js, .mjs, .cjs,"
-                    + " .ts or .mts. If it has several apps, add the name of one, like shop.tasks:app.")
+            description =
+                    "A Python module or file, like shop.tasks or tasks.py, or a file that ends in .js, .mjs, .cjs,"
+                            + " .ts or .mts. If it has several apps, add the name of one, like shop.tasks:app.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String target;
 

@@ -21,7 +21,8 @@ final class WorkerLanguage {
     /** A file for Node.js, perhaps with the name of an export. */
     private static final Pattern SCRIPT = Pattern.compile("(.*\\.(?:[cm]?[jt]s))(?::[\\w$]+)?");
 
-    private static final String FIND_ENTRY = "require('node:module').createRequire(process.argv[1]).resolve('unibus/work')";
+    private static final String FIND_ENTRY =
+            "require('node:module').createRequire(process.argv[1]).resolve('unibus/work')";
     private static final long FIND_SECONDS = 60;
 
     private WorkerLanguage() {}
@@ -57,7 +58,11 @@ final class WorkerLanguage {
     private static String entryFor(String node, Path script) {
         try {
             Process finder = ChildPrograms.builder(
-                            node, "--input-type=commonjs", "--print", FIND_ENTRY, script.toAbsolutePath().toString())
+                            node,
+                            "--input-type=commonjs",
+                            "--print",
+                            FIND_ENTRY,
+                            script.toAbsolutePath().toString())
                     .redirectError(Redirect.DISCARD)
                     .start();
             boolean isFound = finder.onExit()

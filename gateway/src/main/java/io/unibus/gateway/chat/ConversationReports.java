@@ -60,7 +60,8 @@ final class ConversationReports {
                 .filter(job -> job.group().isPresent()
                         && (agents.contains(job.info().service())
                                 || job.info().key().filter(IS_KEY_OF_PAGE).isPresent()))
-                .filter(job -> seen.add(List.of(job.info().service(), job.group().orElseThrow())))
+                .filter(job ->
+                        seen.add(List.of(job.info().service(), job.group().orElseThrow())))
                 .limit(MAX_LISTED)
                 .toList();
     }

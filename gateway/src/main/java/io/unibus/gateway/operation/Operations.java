@@ -134,8 +134,7 @@ public final class Operations {
 
     private static Map.Entry<String, Operation> submission(String name, BiConsumer<OpenRequest, JsonMap> code) {
         return Map.entry(
-                name,
-                new Operation(Kind.SHORT, Place.WRITER, code, JobOperations::limitTime, JobOperations::groupsOf));
+                name, new Operation(Kind.SHORT, Place.WRITER, code, JobOperations::limitTime, JobOperations::groupsOf));
     }
 
     /** Gives a method a thread of its own, since each handler may wait in it through a whole outage. */

@@ -121,7 +121,9 @@ final class SharedService<T> {
             if (!(work instanceof SlotShare.Holder job)) {
                 return true;
             }
-            return hasTotal() ? job.share().owner().equals(offer.program()) : !job.share().hasTotal();
+            return hasTotal()
+                    ? job.share().owner().equals(offer.program())
+                    : !job.share().hasTotal();
         }
 
         boolean hasTotal() {

@@ -148,7 +148,8 @@ public final class GatewayException extends RuntimeException {
 
     /** Returns this error of a submission with a code that says whether its job may be stored. */
     public GatewayException ofSubmission(boolean wasSent) {
-        return new GatewayException(wasSent ? "outcome-unknown" : "not-sent", number, getMessage(), getCause(), details);
+        return new GatewayException(
+                wasSent ? "outcome-unknown" : "not-sent", number, getMessage(), getCause(), details);
     }
 
     /** Returns its further fields. */

@@ -194,6 +194,8 @@ class ChatIncidentIT {
         if (job.text().equals("torn")) {
             throw JobFailureException.permanent("unreadable", "The row has no price.");
         }
-        childMayStop.completeOnTimeout(false, HangLimit.SECONDS * 2, TimeUnit.SECONDS).join();
+        childMayStop
+                .completeOnTimeout(false, HangLimit.SECONDS * 2, TimeUnit.SECONDS)
+                .join();
     }
 }

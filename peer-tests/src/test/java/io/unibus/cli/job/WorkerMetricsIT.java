@@ -107,7 +107,9 @@ final class WorkerMetricsIT {
 
     @Test
     void promtoolAcceptsTheMetrics() throws Exception {
-        Process check = new ProcessBuilder("sh", "-c", "promtool check metrics 2>&1 || { s=$?; cat >/dev/null; exit $s; }").start();
+        Process check = new ProcessBuilder(
+                        "sh", "-c", "promtool check metrics 2>&1 || { s=$?; cat >/dev/null; exit $s; }")
+                .start();
         try (OutputStream input = check.getOutputStream()) {
             input.write(scrape(server.address()).getBytes(UTF_8));
         }
@@ -128,7 +130,8 @@ final class WorkerMetricsIT {
                         + declined.id() + " declined\n");
         assertThat(run("job stats shop --json", 0)).contains("\"error\":\"declined\",\"failed\":1,\"retrying\":0");
         assertThat(run("job forget shop --state failed", 2))
-                .containsPattern("In the queue shop on the bus at http://127.0.0.1:\\d+, this will forget 2 failed jobs");
+                .containsPattern(
+                        "In the queue shop on the bus at http://127.0.0.1:\\d+, this will forget 2 failed jobs");
     }
 
     @Test
@@ -141,7 +144,9 @@ final class WorkerMetricsIT {
 
         assertThat(run("job stats quiet", 0)).contains("\nindex 0 1 0 0 0 1 ");
         Polling.everyMillis(500)
-                .await("an overdue tick", () -> run("job stats quiet", 0).contains("job unschedule quiet 'old report'`"));
+                .await(
+                        "an overdue tick",
+                        () -> run("job stats quiet", 0).contains("job unschedule quiet 'old report'`"));
     }
 
     @Test
@@ -157,7 +162,8 @@ final class WorkerMetricsIT {
         MetricsServer second = jobs.serveMetrics(first.address());
         first.close();
         first.close();
-        try (Socket slow = new Socket("127.0.0.1", URI.create("//" + second.address()).getPort())) {
+        try (Socket slow =
+                new Socket("127.0.0.1", URI.create("//" + second.address()).getPort())) {
             slow.getOutputStream().write("GET /met".getBytes(UTF_8));
             assertThat(scrape(second.address())).contains("room=\"ports\"");
         }
@@ -202,7 +208,8 @@ final class WorkerMetricsIT {
     }
 
     private static void await(JobHandle job, JobPhase phase) {
-        Polling.everyMillis(20).await(job + " to be " + phase, () -> job.details().phase() == phase);
+        Polling.everyMillis(20)
+                .await(job + " to be " + phase, () -> job.details().phase() == phase);
     }
 
     private static String scrape(String address) throws IOException {

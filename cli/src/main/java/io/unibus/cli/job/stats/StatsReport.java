@@ -49,7 +49,13 @@ public record StatsReport(
         QueueAdmin admin = QueueAdmin.of(jobs);
         List<SpaceUse> space = admin.spaceUses();
         List<FailureGroup> failures = admin.failures();
-        return new StatsReport(stats, admin.loads(), failures, jobs.schedules(), space, admin.stories().endedSince());
+        return new StatsReport(
+                stats,
+                admin.loads(),
+                failures,
+                jobs.schedules(),
+                space,
+                admin.stories().endedSince());
     }
 
     public JsonMap toJson() {

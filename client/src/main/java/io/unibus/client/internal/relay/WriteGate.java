@@ -54,8 +54,9 @@ public final class WriteGate {
     /** Closes it, and returns the error for a submission whose time is over. */
     public ClientException expire() {
         return close()
-                ? new OutcomeUnknownException("the submission was sent, but no node has confirmed it within the time-out,"
-                        + " so it may be stored now or later. A job with a key can safely be submitted again")
+                ? new OutcomeUnknownException(
+                        "the submission was sent, but no node has confirmed it within the time-out,"
+                                + " so it may be stored now or later. A job with a key can safely be submitted again")
                 : new UnreachableException("the submission was not sent within its time-out, and never will be:"
                         + " check the node with `unibus status`, and submit again");
     }

@@ -24,10 +24,18 @@ final class DevEnvironmentTest {
         Map<String, String> inherited = Map.of("PATH", "/bin", "UNIBUS_PROFILE", "work", "UNIBUS_IDENTITY", "seed");
         Map<String, String> variables = new HashMap<>(inherited);
 
-        new DevEnvironment(Path.of("/profile"), Optional.of(new Installation(Path.of(".."))), inherited).applyTo(variables);
+        new DevEnvironment(Path.of("/profile"), Optional.of(new Installation(Path.of(".."))), inherited)
+                .applyTo(variables);
 
         assertThat(variables)
-                .isEqualTo(
-                        Map.of("PATH", "../bin:/bin", "PYTHONPATH", "../sdk/python/src", "UNIBUS_PROFILE", "/profile", "UNIBUS_DEV", "1"));
+                .isEqualTo(Map.of(
+                        "PATH",
+                        "../bin:/bin",
+                        "PYTHONPATH",
+                        "../sdk/python/src",
+                        "UNIBUS_PROFILE",
+                        "/profile",
+                        "UNIBUS_DEV",
+                        "1"));
     }
 }

@@ -55,9 +55,11 @@ class ConsoleBrowserIT {
                                             .err())
                                     .contains("history-full");
                         })
-                        .on("invite under a name that is taken", () -> client.invitationStrings()
-                                .create(InvitationRequest.named("alice")
-                                        .toRoom(client.room("team.00").id())))
+                        .on(
+                                "invite under a name that is taken",
+                                () -> client.invitationStrings()
+                                        .create(InvitationRequest.named("alice")
+                                                .toRoom(client.room("team.00").id())))
                         .on("stop the node", node::close)
                         .run(link.to(console.url()), node.http().toString());
             }

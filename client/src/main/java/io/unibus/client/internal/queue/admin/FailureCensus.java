@@ -45,9 +45,8 @@ final class FailureCensus {
     }
 
     static FailureGroup groupOf(LedgerJob job, QueueViews views) {
-        AttemptError last = views.errorsOf(job).stream()
-                .reduce((earlier, later) -> later)
-                .orElseGet(() -> unstoredErrorOf(job));
+        AttemptError last =
+                views.errorsOf(job).stream().reduce((earlier, later) -> later).orElseGet(() -> unstoredErrorOf(job));
         return new FailureGroup(
                 job.terms().service(),
                 last.code(),

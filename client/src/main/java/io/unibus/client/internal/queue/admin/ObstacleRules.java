@@ -210,7 +210,9 @@ final class ObstacleRules {
     /** Returns whether each worker holds as many jobs of any service as it has slots for this one. Its total is at least that. */
     private boolean mayFillTotals(String service) {
         Map<Endpoint, Integer> free = new HashMap<>(workers.slotsByMember(service));
-        state.writers().forEach(writer -> free.merge(writer.id().sender(), -writer.held().size(), Integer::sum));
+        state.writers()
+                .forEach(writer ->
+                        free.merge(writer.id().sender(), -writer.held().size(), Integer::sum));
         return free.values().stream().allMatch(slots -> slots <= 0);
     }
 

@@ -57,7 +57,10 @@ public final class QueueGauges {
         gauges.writeWaits();
         gauges.writeSpace();
         gauges.text
-                .family("unibus_queue_stats_time_seconds", "gauge", "When these metrics were read, in seconds since 1970.")
+                .family(
+                        "unibus_queue_stats_time_seconds",
+                        "gauge",
+                        "When these metrics were read, in seconds since 1970.")
                 .sample(reading.time().getEpochSecond());
         return gauges.text.toString();
     }
@@ -100,7 +103,9 @@ public final class QueueGauges {
                 "Time since the earliest tick of a schedule that has made no job yet, or 0.");
         write(merged(reading.loads(), ServiceLoad::service, load -> ageOf(load.overdueTick()), Math::max));
         text.family(
-                "unibus_queue_oldest_question_seconds", "gauge", "Time since the oldest open question was asked, or 0.");
+                "unibus_queue_oldest_question_seconds",
+                "gauge",
+                "Time since the oldest open question was asked, or 0.");
         write(orZero(merged(
                 reading.questions(), OpenQuestion::service, open -> ageOf(Optional.of(open.asked())), Math::max)));
     }

@@ -99,8 +99,9 @@ final class StoryBuilder {
     private void addCancel() {
         JobUndo undo = outline.undo();
         if (details.isCancelling() || (undo.hasBegun() && undo.cause().isEmpty())) {
-            long before =
-                    placed.stream().takeWhile(one -> !followsCancel(one.event())).count();
+            long before = placed.stream()
+                    .takeWhile(one -> !followsCancel(one.event()))
+                    .count();
             placed.add((int) before, new Placed(new StoryEvent.Cancel(cancellation(Optional.empty())), 0, 0));
         }
     }
@@ -184,11 +185,7 @@ final class StoryBuilder {
 
     private StoryEvent.Source cancellation(Optional<Instant> time) {
         return new StoryEvent.Source(
-                time,
-                details.cancelledBy(),
-                details.cancelledByName(),
-                Optional.empty(),
-                /* isMissing= */ false);
+                time, details.cancelledBy(), details.cancelledByName(), Optional.empty(), /* isMissing= */ false);
     }
 
     private static StoryEvent.Source fromLedger(Optional<Instant> time) {

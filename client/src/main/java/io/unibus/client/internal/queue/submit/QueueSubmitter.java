@@ -58,7 +58,8 @@ public final class QueueSubmitter {
     }
 
     public JobHandle submit(JobRequest request) {
-        return within(request.timeout(), () -> store(prepareKeys(List.of(request)).get(0)), late -> late);
+        return within(
+                request.timeout(), () -> store(prepareKeys(List.of(request)).get(0)), late -> late);
     }
 
     /** Makes a submission with a time-out on another thread, so that this bounds each of its waits. */

@@ -41,8 +41,8 @@ final class AttemptReport {
         if (end instanceof QueueRecord.Undone) {
             return Outcome.UNDONE;
         }
-        boolean isParked =
-                end instanceof QueueRecord.Wait || (end instanceof QueueRecord.Release release && release.due() > PastDue.DIED_IDLE);
+        boolean isParked = end instanceof QueueRecord.Wait
+                || (end instanceof QueueRecord.Release release && release.due() > PastDue.DIED_IDLE);
         return isParked ? Outcome.PARKED : Outcome.INTERRUPTED;
     }
 }

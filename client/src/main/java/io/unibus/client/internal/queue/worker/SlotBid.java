@@ -42,8 +42,8 @@ final class SlotBid {
      */
     static long divide(List<SlotBid> bids, SlotCounts counts, long lastTurn) {
         List<SlotBid> rivals = new ArrayList<>();
-        PriorityQueue<SlotBid> line = new PriorityQueue<>(
-                Comparator.<SlotBid>comparingInt(bid -> counts.usedBy(bid.service()))
+        PriorityQueue<SlotBid> line =
+                new PriorityQueue<>(Comparator.<SlotBid>comparingInt(bid -> counts.usedBy(bid.service()))
                         .thenComparingLong(bid -> bid.turn));
         for (SlotBid bid : bids) {
             if (bid.shares.stream().noneMatch(SlotShare::hasTotal)) {

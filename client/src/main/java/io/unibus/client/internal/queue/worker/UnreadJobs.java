@@ -84,8 +84,7 @@ final class UnreadJobs {
     /** Spares the last attempt too, since a service may have more workers than a job has attempts. */
     private boolean isSpared(QueueAttempt attempt) {
         synchronized (live) {
-            return unreadHere.containsKey(attempt.job.id())
-                    || attempt.isLast();
+            return unreadHere.containsKey(attempt.job.id()) || attempt.isLast();
         }
     }
 

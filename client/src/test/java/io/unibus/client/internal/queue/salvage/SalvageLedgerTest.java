@@ -135,7 +135,8 @@ final class SalvageLedgerTest {
 
     private BinaryId submit(BusyRule choice) {
         hasSecondRules = true;
-        JobTerms terms = new JobTerms("work", 30_000, 2, 0, "", "doc", new TeamTerms("", Map.of(), choice, 0, false, false));
+        JobTerms terms =
+                new JobTerms("work", 30_000, 2, 0, "", "doc", new TeamTerms("", Map.of(), choice, 0, false, false));
         return write(ALICE, new QueueRecord.Submit(terms, 0, 0, 1, Map.of(), CONTENT))
                 .ids()
                 .get(0);
