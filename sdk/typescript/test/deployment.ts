@@ -81,4 +81,11 @@ test('handlers that wait in all slots are told', async () => {
   });
   await until(() => log.includes('all 2 slots of the service split'));
   await service.close({ graceMs: 0 });
+
+  const shared = { totalConcurrency: 1 };
+  await using _inner = await queue.work('inner', () => '', shared);
+  const outer = await queue.work('outer', async ({ signal }) => (await (await queue.submit('inner')).result({ signal })).text, shared);
+  await queue.submit('outer');
+  await until(() => log.includes('all 1 slots of this worker'));
+  await outer.close({ graceMs: 0 });
 });

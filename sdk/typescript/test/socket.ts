@@ -149,6 +149,30 @@ async function scriptedWorker(t: TestContext, concurrency: number) {
   return { ...gateway, bus, service: await offering, log, steps, deliver, endOffer: () => say({ id: stream, result: {} }) };
 }
 
+test('work that outlives its gateway keeps its share of the limit for all services', async (t) => {
+  const { env, heldMethods, held, say, connections } = scriptedGateway(t);
+  heldMethods.add('work');
+  const log: string[] = [];
+  await using bus = await open({ env, log: (line) => log.push(line) });
+  const queue = await bus.room('r');
+  const ends: (() => void)[] = [];
+  const offers = ['a', 'b'].map((name) => queue.work(name, () => new Promise<void>((end) => ends.push(end)), { totalConcurrency: 1 }));
+  await until(() => held.length === 2);
+  for (const { id } of held) say({ method: 'open', params: { stream: id } });
+  const value = { stream: '@1', id: 'j', service: 'a', type: 'text/plain', text: '' };
+  say({ method: 'item', params: { stream: held[0]?.id, seq: 1, value } });
+  await until(() => ends.length === 1);
+
+  connections.at(-1)?.destroy();
+  await until(() => log.some((line) => line.includes('the worker waits for its cancelled handlers')));
+  await bus.rooms();
+  assert.equal(held.length, 2);
+  ends[0]?.();
+  await until(() => held.length === 4);
+  for (const { id } of held.slice(2)) say({ id, result: {} });
+  for (const service of await Promise.all(offers)) await service.closed;
+});
+
 test('work that outlives its gateway keeps its slot, and its job waits for it', async (t) => {
   const { bus, service, connections, held, log, steps, deliver, endOffer } = await scriptedWorker(t, 2);
   await using _bus = bus;
