@@ -131,7 +131,7 @@ final class TenantRulesTest {
     void nextStartMissesNoTake() {
         RandomBatches batches = new RandomBatches(log, new Random(1));
         int taken = 0;
-        for (int round = 0; round < 2_000; round++) {
+        for (int round = 0; round < 3_000; round++) {
             log.apply(batches.next());
             LedgerService service = log.state().services().get("work");
             boolean isDue = service != null
