@@ -103,6 +103,15 @@ final class WorkerRetriesTest {
     }
 
     @Test
+    void firstBackoffEndsWithThePeriodToo() {
+        work(TIMED.backoff(Duration.ofSeconds(200)), this::fail);
+        assertFails("failed", scene.submit(JOB));
+
+        assertThat(wasLast).containsExactly(false, true);
+        assertThat(secondsFrom(0)).isBetween(99L, 102L);
+    }
+
+    @Test
     void attemptsEndAJobBeforeItsPeriodAndAChosenDelayIsNeverCut() {
         work(TIMED.attempts(3), job -> {
             note(job);

@@ -28,6 +28,11 @@ public record JobRetries(RetryTerms terms, long since, long asleepSince, boolean
         return since == 0 || asleepSince != 0 ? OptionalLong.empty() : OptionalLong.of(since + terms.period());
     }
 
+    /** Returns the milliseconds of the period that are left if the running attempt fails now. */
+    public long leftAfterFailure(long now) {
+        return Math.max(0, failed(now).until().orElse(Long.MAX_VALUE) - now);
+    }
+
     /** Begins an attempt. A start that lies ahead stems from a wrong clock. */
     JobRetries taken(RetryTerms next, long now) {
         if (since == 0 || next.period() == 0) {

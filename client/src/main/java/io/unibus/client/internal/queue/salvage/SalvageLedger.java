@@ -14,7 +14,6 @@ import io.unibus.client.internal.queue.record.BusyRule;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
-import io.unibus.client.internal.queue.record.RetryTerms;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.Endpoint;
 import java.time.Duration;
@@ -92,9 +91,6 @@ final class SalvageLedger {
     private final Map<String, LedgerValue> values = new TreeMap<>();
     private final Map<String, Long> deletedVersions = new HashMap<>();
     private final Map<WriterId, Long> lastBatches = new HashMap<>();
-
-    /** The services whose workers bound the attempts. Those mark the last failure of a job as final. */
-    private final Set<String> withRetryPolicy = new HashSet<>();
 
     /** The times until which keys are taken. */
     private final Map<BinaryId, Long> keys = new HashMap<>();
@@ -200,8 +196,6 @@ final class SalvageLedger {
                 sender, job.terms(), new RecordRef(id, position, job.content().file()));
         if (record instanceof QueueRecord.Submit submit) {
             submit(new Job(id, sourceOf.apply(submit), batch.time()), submit.due());
-        } else if (record instanceof QueueRecord.Take take && !take.retries().equals(RetryTerms.NONE)) {
-            withRetryPolicy.add(take.service());
         } else if (record instanceof QueueRecord.OfAttempt attempt) {
             find(attempt.job()).ifPresent(job -> note(attempt, job, batch.time()));
         } else if (record instanceof QueueRecord.Control control) {
@@ -347,9 +341,11 @@ final class SalvageLedger {
         } else if (record instanceof QueueRecord.Fail fail && fail.token() != job.evictedToken) {
             reopen(job);
             job.due = fail.due();
-            boolean hasAnother = withRetryPolicy.contains(job.source.terms().service())
-                    && !job.source.terms().hasOwnAttempts();
-            if ((++job.attempts >= job.maxAttempts && !hasAnother) || fail.isFinal()) {
+            job.attempts++;
+            if (members.hasSecondRules(link)) { // a worker's policy may allow more, and each worker marks the last failure
+                job.maxAttempts = Math.max(job.maxAttempts, fail.isFinal() ? job.attempts : job.attempts + 1);
+            }
+            if (job.attempts >= job.maxAttempts || fail.isFinal()) {
                 fail(job, fail.code(), time);
                 if (job.owesUndo) {
                     beginUndo(job);

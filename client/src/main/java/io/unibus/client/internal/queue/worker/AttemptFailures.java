@@ -3,7 +3,6 @@ package io.unibus.client.internal.queue.worker;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.record.QueueRecord;
-import io.unibus.client.internal.queue.record.RetryTerms;
 import io.unibus.client.internal.run.JsonValues;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobFailureException;
@@ -61,20 +60,17 @@ final class AttemptFailures {
     private Duration nextBackoff() {
         double doubled = Math.min(backoff * Math.pow(2, earlier), (double) Math.max(backoff, LONGEST_BACKOFF));
         long delay = (long) (doubled * (0.75 + runtime.jitter() / 2));
-        long until = held.get().orElse(job).retries().until().orElse(Long.MAX_VALUE);
-        return Duration.ofMillis(Math.min(delay, Math.max(0, until - runtime.millis())));
+        return Duration.ofMillis(Math.min(delay, held.get().orElse(job).retries().leftAfterFailure(runtime.millis())));
     }
 
     private QueueRecord failure(String code, String text, Optional<Duration> wanted) {
-        Optional<Duration> delay = isLastByPolicy() ? Optional.empty() : wanted;
+        Optional<Duration> delay = isLast() ? Optional.empty() : wanted;
         long due = delay.map(wait -> runtime.millis() + wait.toMillis()).orElse(0L);
         return new QueueRecord.Fail(job.id(), token, code, text, delay.isEmpty(), due);
     }
 
-    /** Returns whether the worker's policy ends the job now. The record says so for a salvage, which cannot tell that from a broken log. */
-    private boolean isLastByPolicy() {
-        return held.get()
-                .filter(now -> now.isLastAttempt() && !now.retries().terms().equals(RetryTerms.NONE))
-                .isPresent();
+    /** Returns whether a failure would end the job now. Its record says so for a salvage, which cannot tell that from a broken log. */
+    boolean isLast() {
+        return held.get().filter(LedgerJob::isLastAttempt).isPresent();
     }
 }

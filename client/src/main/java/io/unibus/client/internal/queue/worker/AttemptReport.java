@@ -18,7 +18,7 @@ final class AttemptReport {
     }
 
     static void ended(AttemptMeter meter, LedgerJob job, QueueRecord end, long nanos) {
-        meter.ended(job.terms().service(), outcomeOf(job, end), codeOf(end), nanos);
+        meter.ended(job.terms().service(), outcomeOf(end), codeOf(end), nanos);
     }
 
     private static String codeOf(QueueRecord end) {
@@ -28,12 +28,12 @@ final class AttemptReport {
         return end instanceof QueueRecord.Evict ? CallException.ABANDONED : "";
     }
 
-    private static Outcome outcomeOf(LedgerJob job, QueueRecord end) {
+    private static Outcome outcomeOf(QueueRecord end) {
         if (end instanceof QueueRecord.Done) {
             return Outcome.DONE;
         }
         if (end instanceof QueueRecord.Fail fail) {
-            return fail.isFinal() || job.isLastAttempt() ? Outcome.FAILED : Outcome.RETRIED;
+            return fail.isFinal() ? Outcome.FAILED : Outcome.RETRIED;
         }
         if (end instanceof QueueRecord.Evict) {
             return Outcome.RETRIED;

@@ -108,6 +108,27 @@ final class SalvageLedgerTest {
     }
 
     @Test
+    void jobOutlivesItsDefaultAttemptsUnderAPolicyWhoseTakesAreLost() {
+        hasSecondRules = true;
+        JobTerms terms = new JobTerms("work", 30_000, JobTerms.DEFAULT_ATTEMPTS, 0, "", "");
+        BinaryId id = write(ALICE, new QueueRecord.Submit(terms, 0, 0, 1, Map.of(), CONTENT))
+                .ids()
+                .get(0);
+        SalvageLedger.Job job = ledger.jobs().iterator().next();
+
+        for (int token = 1; token <= 7; token++) {
+            position++;
+            write(BOB, new QueueRecord.Fail(id, token, "down", "", false, 0));
+            assertThat(job.error).isEmpty();
+        }
+        assertThat(job.maxAttempts).isEqualTo(8);
+
+        write(BOB, new QueueRecord.Fail(id, 8, "down", "", true, 0));
+        assertThat(job.error).isEqualTo("down");
+        assertThat(job.attempts).isEqualTo(job.maxAttempts);
+    }
+
+    @Test
     void jobWhoseKeyALostFrameMayHaveFreedIsListedAndReplacesTheOlderOneOnceItRuns() {
         write(ALICE, job("key"));
         position++;
