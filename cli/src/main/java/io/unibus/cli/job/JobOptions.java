@@ -58,21 +58,22 @@ final class JobOptions {
             names = "--time-limit",
             paramLabel = "TIME",
             converter = TimeConverters.ToDuration.class,
-            description = "Stop each attempt after this long, like 5m. Default: no limit.")
+            description = "Stop each attempt after this long, like 5m. Default: the worker's limit, if any.")
     private @Nullable Duration timeLimit;
 
     @Option(
             names = "--attempts",
             paramLabel = "N",
             converter = ArgumentConverters.ToCount.class,
-            description = "How often the job is tried. Default: 5.")
+            description = "How often the job is tried. Default: the worker's choice, or else 5.")
     private @Nullable Long attempts;
 
     @Option(
             names = "--backoff",
             paramLabel = "TIME",
             converter = TimeConverters.ToDuration.class,
-            description = "The delay after the first failed attempt. Later delays double, up to 1h. Default: 1s.")
+            description = "The delay after the first failed attempt. Later delays double, up to 1h."
+                    + " Default: the worker's choice, or else 1s.")
     private @Nullable Duration backoff;
 
     @Option(

@@ -41,13 +41,17 @@ export function phasePill(job) {
   return el('span', `pill ${phase}`, job.cancelling && phase === 'running' ? 'cancelling' : phase);
 }
 
+/** The limit that a job has until the policy of its first worker replaces it. */
+const DEFAULT_ATTEMPTS = 5;
+
 /**
  * Returns the number of the job's present or last attempt. The queue does not count one while its handler waits.
  * @param {Job} job
  */
 export function attemptsOf({ attempts, max_attempts, retry_until, waits_for, worker }) {
   const attempt = waits_for ? attempts + 1 : Math.max(attempts, worker ? 1 : 0);
-  return retry_until ? String(attempt) : `${attempt} of ${max_attempts}`;
+  const isUndecided = attempt === 0 && max_attempts === DEFAULT_ATTEMPTS;
+  return retry_until || isUndecided ? String(attempt) : `${attempt} of ${max_attempts}`;
 }
 
 /**

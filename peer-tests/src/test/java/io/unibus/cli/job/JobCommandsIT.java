@@ -56,6 +56,15 @@ final class JobCommandsIT {
     }
 
     @Test
+    void jobShowsNoLimitOfAttemptsThatItsWorkerWillChoose() {
+        JobHandle job = jobs.submit(JobRequest.to("untaken"));
+
+        assertThat(succeed("job show queue " + job.id()).replaceAll(" +", " ").lines())
+                .contains("ATTEMPTS 0");
+        job.cancel();
+    }
+
+    @Test
     void optionsReachTheJobAndNoGuestCancelsIt() {
         String id =
                 succeed("job submit queue later --at 2100-01-31T09:00+01:00 --priority -3 --group chat --time-limit 5m"

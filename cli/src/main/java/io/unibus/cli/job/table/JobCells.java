@@ -4,6 +4,7 @@ import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.internal.inspect.ErrorNames;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
 import io.unibus.client.job.QueueStats;
 import io.unibus.gateway.view.JsonViews;
@@ -93,10 +94,12 @@ public final class JobCells {
         return "by " + member(pause.member(), pause.name()) + " at " + time(pause.since());
     }
 
-    /** Returns the attempts without their limit if a time bounds them. */
+    /** Returns the attempts, without their limit if a time bounds them, or if the first worker may still replace the default. */
     public static String attempts(JobDetails job) {
         JobInfo info = job.info();
-        return info.attempts() + (job.retryUntil().isPresent() ? "" : "/" + info.maxAttempts());
+        boolean isUndecided = info.attempts() == 0
+                && info.maxAttempts() == JobRequest.to(info.service()).attempts();
+        return info.attempts() + (isUndecided || job.retryUntil().isPresent() ? "" : "/" + info.maxAttempts());
     }
 
     public static String time(Instant time) {
