@@ -33,7 +33,8 @@ test('an app connects at its first use, and runs its tasks with their policies, 
   await assert.rejects(flaky.submit(), { code: 'room-not-found', mayBeStored: false, message: /unibus room create tasks.shop --queue/ });
   const queue = await alice.createRoom('tasks.shop', { queue: true, history: SMALL });
   const tags = { 'scheduled-by': 'code' };
-  await queue.schedule('flaky', { service: 'flaky', cron: '@yearly', tags });
+  await queue.schedule('flaky', { service: 'flaky', cron: '* * * * * *', tags });
+  await until(async () => Number((await queue.schedules())[0]?.nextAt) < Date.now());
   await queue.schedule('gone', { service: 'gone', cron: '@yearly', tags });
   await queue.schedule('rows', { service: 'rows', cron: '@yearly' });
   const [own, chosen] = await flaky.submitAll([{}, flaky.request({}, { attempts: 2 })]);
@@ -52,6 +53,7 @@ test('an app connects at its first use, and runs its tasks with their policies, 
     ['report', 'Europe/Berlin', tags],
     ['rows', 'UTC', undefined],
   ]);
+  assert.equal((await queue.stats()).services.find(({ service }) => service === 'flaky')?.doneTotal, 2, 'the missed tick has made no job');
   assert.match(log.join('\n'), /removed the schedule flaky.*unibus job unschedule tasks.shop gone/s);
   const metrics = await fetch(String(/http:\S+metrics/.exec(log.join('\n'))));
   assert.match(await metrics.text(), /unibus_worker_attempts_total{[^}]*service="flaky"/);

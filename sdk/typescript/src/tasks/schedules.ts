@@ -19,7 +19,7 @@ export async function syncSchedules(
   const ifAllowed = (name: string, change: Promise<unknown>) =>
     change.catch((error) => {
       if (hasCode(error, 'invalid-params')) error.message = `The schedule of the task '${name}' is invalid: ${error.message}`;
-      if (!hasCode(error, 'job-not-yours', 'right-missing')) throw error;
+      if (!hasCode(error, 'job-not-yours', 'right-missing', 'queue-full')) throw error;
       log(`unibus: the schedule ${name} stays as it is, whatever the code says: ${error.message}`);
     });
   const marked = (await queue.schedules()).filter(({ tags }) => tags?.[MARK] === CODE);

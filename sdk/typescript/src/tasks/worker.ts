@@ -92,6 +92,8 @@ export class Worker {
   async #start(queue: Room, fail: (error: unknown) => void): Promise<void> {
     const { metrics } = this.#options;
     if (metrics !== undefined) await this.#serveMetrics(queue, metrics);
+    // First, since a service would turn the missed tick of a schedule that has left the code into a job.
+    await this.#insist('store the schedules', () => syncSchedules(queue, this.#tasks, this.#known, this.#log));
     const totalConcurrency = this.#concurrency;
     const offers = this.#tasks.map(async ({ name, handle, workOptions }) => {
       const service = await queue.work(name, handle, { ...workOptions, totalConcurrency }).catch((error) => {
@@ -101,7 +103,6 @@ export class Worker {
       service.closed.catch(fail);
     });
     await Promise.all(offers);
-    await this.#insist('store the schedules', () => syncSchedules(queue, this.#tasks, this.#known, this.#log));
     const names = this.#tasks.map(({ name }) => name).join(', ');
     this.#log(`unibus: working on ${queue.subject}, ${totalConcurrency} jobs at a time: ${names}`);
   }
@@ -130,5 +131,5 @@ export class Worker {
 function isTransient(error: unknown): error is UnibusError {
   if (hasCode(error, 'gateway-missing')) return Object(error.cause).syscall === 'connect'; // a shared gateway may start later
   if (error instanceof UnibusError && (error.status ?? 0) >= 500) return true;
-  return hasCode(error, 'unreachable', 'outcome-unknown', 'not-sent', 'deadline', 'overloaded', 'queue-full');
+  return hasCode(error, 'unreachable', 'outcome-unknown', 'not-sent', 'deadline', 'overloaded');
 }
