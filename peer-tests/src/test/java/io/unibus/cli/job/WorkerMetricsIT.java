@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.URI;
@@ -162,8 +163,8 @@ final class WorkerMetricsIT {
         MetricsServer second = jobs.serveMetrics(first.address());
         first.close();
         first.close();
-        try (Socket slow =
-                new Socket("127.0.0.1", URI.create("//" + second.address()).getPort())) {
+        int port = URI.create("//" + second.address()).getPort();
+        try (Socket slow = new Socket(InetAddress.getLoopbackAddress(), port)) {
             slow.getOutputStream().write("GET /met".getBytes(UTF_8));
             assertThat(scrape(second.address())).contains("room=\"ports\"");
         }
