@@ -65,7 +65,7 @@ def class_facts(name: str, owner: type) -> Facts:
 
 def definition(package: str, alias: str) -> str:
     """Returns the source of an alias, since its repr differs between versions of Python."""
-    for path in sorted(ROOT.glob(f"src/{package.replace('.', '/')}/*.py")):
+    for path in *sorted(ROOT.glob(f"src/{package.replace('.', '/')}/*.py")), *sorted(ROOT.glob("src/unibus/*.py")):
         for node in ast.parse(path.read_bytes()).body:
             if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == alias:
                 return ast.unparse(node.value)

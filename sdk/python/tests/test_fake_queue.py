@@ -1,10 +1,13 @@
 import asyncio
 import threading
+from datetime import date, timedelta
+from unittest import mock
 
 import unibus
 from tests.harness import Test, asynchronous
 from unibus import sync
-from unibus.testing import FakeQueue
+from unibus.tasks._late import LateJobs
+from unibus.testing import FakeJob, FakeQueue
 
 
 class FakeQueueTest(Test):
@@ -31,6 +34,48 @@ class FakeQueueTest(Test):
         with self.fails("gateway-missing"):
             email.submit(7, "real")
         self.app.close()
+
+    @asynchronous
+    async def test_a_job_is_found_by_its_id_alone(self) -> None:
+        @self.app.task
+        async def day() -> date:
+            return date(2026, 1, 2)
+
+        found = await self.app.ajob((await day.asubmit()).id)
+        self.assertEqual(((await found.info()).service, await found.result()), ("day", date(2026, 1, 2)))
+        foreign = await (await self.app.aqueue()).submit("foreign", "")
+        self.assertEqual((await (await self.app.ajob(foreign.id)).info()).service, "foreign")
+        with self.fails("job-not-found"):
+            await self.app.ajob("0" * 32)
+
+    def test_forgetting_a_failed_job_frees_its_key(self) -> None:
+        divide = self.app.task(name="divide", key="by")(lambda by: 1 / by)
+        job = self.app.job(divide.submit(0).id)
+        self.assertFalse(job.forget())
+        self.queue.drain(check=False)
+        self.assertEqual((job.forget(), divide.submit(0).duplicate), (True, False))
+
+    def test_a_fake_job_serves_a_direct_call_that_sleeps(self) -> None:
+        @self.app.task(bind=True)
+        def nap(job: sync.IncomingJob) -> None:
+            job.sleep("text", "10s")
+            job.sleep("delta", timedelta(minutes=1))
+
+        fake = FakeJob()
+        fake.run_sync(lambda job: nap(job))
+        self.assertEqual(fake.sleeps, {"text": 10, "delta": 60})
+
+    @asynchronous
+    async def test_the_log_names_the_jobs_that_an_outage_holds_up(self) -> None:
+        late, submit = LateJobs(), mock.AsyncMock(side_effect=unibus.UnibusError("not-sent", "submit again"))
+        with self.assertLogs("unibus") as logs, mock.patch("unibus.tasks._late._EXIT_SECONDS", 0):
+            for task in "email", "index", "email":
+                await late.submit(task, submit, blocks=False)
+            late.wait()
+        submit.side_effect = None
+        late.wait()
+        self.assertRegex(logs.output[0], r"until the queue takes them \(not-sent\)$")
+        self.assertRegex(logs.output[1], r": 2 jobs of email\(\), 1 job of index\(\)$")
 
     def test_keys_groups_and_debounce_hold(self) -> None:
         def save(doc: int, text: str = "") -> str:

@@ -12,7 +12,7 @@ from typing import Any
 
 import unibus
 from tests.harness import Test
-from unibus.tasks._durations import rate, seconds
+from unibus._durations import rate, seconds
 from unibus.testing import FakeJob, FakeQueue
 
 NOW = datetime(2026, 1, 2, 3, 4, 5, 6, timezone.utc)

@@ -25,6 +25,32 @@ def scrape(url: str) -> str:
 
 class WorkerTest(BusTest):
     @asynchronous
+    async def test_each_failed_attempt_is_logged_once_with_its_verdict(self) -> None:
+        await self.bob.create_room("failing.jobs", history=unibus.Retention(max_bytes=16 << 20), queue=True)
+        app = unibus.App("failing.jobs")
+        self.addCleanup(app.close)
+
+        @app.task(attempts=2, backoff="10ms", time_limit="1s")
+        async def fail(how: str) -> None:
+            if how == "slow":
+                await asyncio.Event().wait()
+            raise {"permanent": unibus.PermanentError("gone"), "later": unibus.RetryAfterError(0.01)}.get(how, OSError("down"))
+
+        with self.assertLogs("unibus", "WARNING") as logs:
+            worker = asyncio.create_task(app.arun())
+            try:
+                jobs = await fail.asubmit_all([{"how": how} for how in ("permanent", "later", "plain", "slow")])
+                await asyncio.gather(*(job.result() for job in jobs), return_exceptions=True)
+                self.assertTrue(await (await app.ajob(jobs[0].id)).forget())
+                with self.fails("job-not-found"):
+                    await app.ajob(jobs[0].id)
+            finally:
+                worker.cancel()
+                await asyncio.wait([worker])
+        verdicts = [[line.partition("has failed, and ")[2].partition(":")[0] for line in logs.output if job.id in line] for job in jobs]
+        self.assertEqual(verdicts, [["gives up"], *[["will be tried again", "gives up"]] * 3], logs.output)
+
+    @asynchronous
     async def test_one_command_runs_schedules_limits_and_drains_all_tasks(self) -> None:
         queue = await self.alice.create_room("shop.jobs", history=unibus.Retention(max_bytes=16 << 20), queue=True)
         await queue.invite(self.bob.endpoint)
@@ -55,7 +81,7 @@ class WorkerTest(BusTest):
                     await job.result()
                 self.assertEqual((await job.info()).attempts, attempts)
             await worker.says("KeyError: 'secret'")
-            self.assertRegex(worker.log, r"service broken, attempt 1\) has failed\nTraceback .*\n  File .*shop_tasks.py.* in broken")
+            self.assertRegex(worker.log, r"service broken, attempt 1\) has failed, .*\nTraceback .*\n  File .*shop_tasks.py.* in broken")
             self.assertIn('service="broken"', await asyncio.to_thread(scrape, await worker.says("serving metrics at ")))
 
             slow = await shop_tasks.slow.asubmit(str(HOME / "may-finish"))

@@ -20,8 +20,11 @@ export interface Service extends AsyncDisposable {
   close(options?: { graceMs?: number }): Promise<void>;
 }
 
-/** Is told of errors that nobody awaits: those of handlers and of the hook, and the end of a service. `job` is there if its handler has failed. */
-export type ErrorListener = (error: unknown, context: { service: string; job?: { id: string; attempt: number } }) => void;
+/**
+ * Is told of errors that nobody awaits: those of handlers and of the hook, and the end of a service. `job` is there if its handler has failed.
+ * It is told of each failed attempt of a task, and `job.final` then says whether the job gives up.
+ */
+export type ErrorListener = (error: unknown, context: { service: string; job?: { id: string; attempt: number; final?: boolean } }) => void;
 
 /** The slots of one service, or those that the services of a queue share. */
 interface Slots {
@@ -79,8 +82,10 @@ export class Services {
     let isOver = false;
 
     // In a task of its own, so that a listener that throws cannot keep a caller waiting.
-    const report = (error: unknown, job?: JobAttempt) =>
-      queueMicrotask(() => this.#onError(error, { service: params.service, ...(job && { job: { id: job.id, attempt: job.attempt } }) }));
+    const report = (error: unknown, job?: JobAttempt, final?: boolean) => {
+      const about = job && { job: { id: job.id, attempt: job.attempt, ...(final !== undefined && { final }) } };
+      queueMicrotask(() => this.#onError(error, { service: params.service, ...about }));
+    };
     const idle = () => closed.promise.catch(ignore).then(() => Promise.all(running.values()));
     const close = async ({ graceMs = GRACE_MS } = {}) => {
       isWithdrawn = true;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { App, PermanentError } from 'unibus';
-import { FakeQueue } from 'unibus/testing';
+import { FakeJob, FakeQueue } from 'unibus/testing';
 
 function faked(t: TestContext): [App, FakeQueue] {
   const app = new App('fake.jobs', { executable: '/absent' });
@@ -42,6 +42,27 @@ test('a fake queue records submissions, and honours keys, skips and debounce', a
   );
   for await (const { id } of (await app.queue()).searchJobs({ tags: { text: 'a' } })) ran.push(id);
   assert.deepEqual(ran.slice(4), [charges[0]?.id]);
+});
+
+test('an app finds a job by its id alone, and a failed one can be forgotten', async (t) => {
+  const [app, queue] = faked(t);
+  const half = app.task('half', { key: 'n' }, ({ n }: { n: number }) => {
+    if (n % 2) throw new PermanentError('odd');
+    return { half: n / 2 };
+  });
+  const [even, odd] = [await app.job((await half.submit({ n: 4 })).id), await half.submit({ n: 3 })];
+  await queue.drain({ check: false });
+
+  assert.deepEqual([(await even.info()).service, await even.result()], ['half', { half: 2 }]);
+  assert.deepEqual([await even.forget(), await odd.forget(), (await half.submit({ n: 3 })).duplicate], [false, true, undefined]);
+  await assert.rejects(app.job(odd.id), { code: 'job-not-found' });
+});
+
+test('a fake job without content serves the direct call of a task', async (t) => {
+  const [app] = faked(t);
+  const report = app.task('report', (_args, job) => job.step('write', () => 'written'));
+
+  assert.equal((await new FakeJob().run((job) => report({}, job))).text, 'written');
 });
 
 test('a fake queue follows the retry policy, undoes, and tells a final failure', async (t) => {

@@ -52,6 +52,33 @@ function work(t: TestContext, args: string[], variables: NodeJS.ProcessEnv = {})
   return Object.assign(child, { said });
 }
 
+test('a worker logs each failed attempt once, and says whether the job gives up', async (t) => {
+  const tasks = await file(
+    'failing.mjs',
+    `import { once } from 'node:events';
+    import { App, PermanentError, RetryAfterError } from 'unibus';
+    export const app = new App('failing.jobs');
+    app.task('fail', { attempts: 2, backoffMs: 10, timeLimitMs: 1000 }, async ({ how }, job) => {
+      if (how === 'slow') return void (await once(job.signal, 'abort'));
+      throw { permanent: new PermanentError('gone'), later: new RetryAfterError(10) }[how] ?? new Error('down');
+    });`,
+  );
+  const queue = await alice.createRoom('failing.jobs', { queue: true, history: SMALL });
+  const worker = work(t, [tasks]);
+  let log = '';
+  worker.stderr?.on('data', (chunk) => (log += chunk));
+  const jobs = await queue.submitAll(['permanent', 'later', 'plain', 'slow'].map((how) => ({ service: 'fail', body: json({ how }) })));
+  for (const [index, { id }] of jobs.entries()) await worker.said(`${id} (service fail, attempt ${index ? 2 : 1})`);
+
+  const verdicts = jobs.map(({ id }) =>
+    log
+      .split('\n')
+      .filter((line) => line.includes(id))
+      .map((line) => /has failed, and (.*?):/.exec(line)?.[1]),
+  );
+  assert.deepEqual(verdicts, [['gives up'], ...Array(3).fill(['will be tried again', 'gives up'])], log);
+});
+
 privateGatewayTest('a worker creates its queue under dev, survives its gateway with its metrics, and drains', async (t) => {
   const tasks = await file(
     'slow.mjs',

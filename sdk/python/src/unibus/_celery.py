@@ -18,7 +18,7 @@ APP = {
     **dict.fromkeys(("add_periodic_task", "on_after_configure"), 'write @app.task(cron="30 2 * * *")'),
     **dict.fromkeys(("start", "worker_main"), "write app.run(), or run `unibus work MODULE`"),
     "send_task": "write app.tasks[name].submit(...), or app.queue().submit(name, json={{...}}) for a task of another program",
-    "AsyncResult": "write task.job(id), or app.queue().job(id)",
+    "AsyncResult": "write app.job(id)",
 }
 
 TASK = {

@@ -43,6 +43,7 @@ class HandlerSlot:
         """The sentence with which the text of a failure ends."""
         self.is_final = False
         """The handler's error fails its job for good, whatever its class."""
+        self.is_last_attempt = False
         self.failures: StepFailures | None = None
         self._offer = offer
         self._works: dict[object, Callable[[], bool]] = {}

@@ -1,12 +1,13 @@
 import { type ConnectOptions, link } from '../bus.js';
 import type { Room } from '../room.js';
+import type { Abortable } from '../types.js';
 import { ignore } from '../waiting.js';
 import { Connection } from './connection.js';
 import { type DefinitionOptions, TaskDefinition } from './definition.js';
 import { type AppState, appStates, loadedApps } from './internals.js';
 import { APP, checkOptions } from './options.js';
-import { taskOf } from './task.js';
-import type { RunOptions, Task, TaskHandler, TaskOptions, TaskSchema } from './types.js';
+import { taskOf, typedJob } from './task.js';
+import type { RunOptions, Task, TaskHandler, TaskJob, TaskOptions, TaskSchema } from './types.js';
 import { Worker } from './worker.js';
 
 type NoArguments = Record<string, never>;
@@ -70,6 +71,11 @@ export class App {
     this.#state.definitions.set(name, definition);
     this.#tasks.set(name, task);
     return task;
+  }
+
+  /** Looks up a job of any task by its id, or rejects as `job-not-found`. Its `service` is the name of its task. */
+  async job(id: string, options?: Abortable): Promise<TaskJob<unknown>> {
+    return typedJob(await (await this.queue()).job(id, options));
   }
 
   /** Gives the queue, for all that a task does not do: searches, questions, pauses and other services. */

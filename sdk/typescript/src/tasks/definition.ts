@@ -1,6 +1,6 @@
 // What a task is, apart from any queue: the jobs that it makes, and the handler that runs them.
 import { PermanentError } from '../errors.js';
-import type { WorkerJob } from '../incoming.js';
+import { taskJobs, type WorkerJob } from '../incoming.js';
 import { JSON_TYPE } from '../json.js';
 import { isRecord, labelOf } from '../labels.js';
 import { storable } from '../returned.js';
@@ -63,13 +63,14 @@ export class TaskDefinition {
   /** Calls the handler as a worker would. */
   async call(args: unknown, job: WorkerJob | undefined): Promise<unknown> {
     if (!job && this.#handler.length > 1) {
-      throw new TypeError(`The task '${this.name}' takes its job: pass one, such as a FakeJob, or call submit to have a worker run it`);
+      throw new TypeError(`The task '${this.name}' takes its job: pass one, such as new FakeJob(), or call submit to have a worker run it`);
     }
     return await this.#handler(await this.#input(checkedArguments(this.name, args, undefined)), job as WorkerJob);
   }
 
   /** Is the handler of its service. */
   readonly handle = async (job: WorkerJob): Promise<Body> => {
+    taskJobs.add(job);
     const args = argumentsOf(this.name, job);
     const result = await this.#handler(this.#schema ? await this.#input(args) : args, job);
     return { type: JSON_TYPE, text: this.#resultText(result ?? null) };

@@ -83,7 +83,7 @@ export function taskOf<A, R>(definition: TaskDefinition, connection: () => Conne
   return Object.assign(Object.defineProperty(call, 'name', { value: name }), methods);
 }
 
-function typedJob<R>(job: SubmittedJob): TaskJob<R> {
+export function typedJob<R>(job: SubmittedJob): TaskJob<R> {
   return { ...job, result: async (options) => resultIn(await job.result(options)) };
 }
 

@@ -105,6 +105,7 @@ interface JobState {
   /** The questions for whose answers it waits. */
   questions: AskedQuestion[];
   isCancelling?: boolean;
+  isForgotten?: boolean;
   hasSignal?: boolean;
   replacedBy?: StoredJob;
   content?: WithJson<Content>;
@@ -155,6 +156,14 @@ export class QueuedJobs {
     job.state.isCancelling = true;
     job.state.fake.cancel();
     job.wake();
+    return true;
+  }
+
+  /** Drops a failed job, and frees its key. */
+  forget(job: StoredJob): boolean {
+    if (job.phase !== 'failed') return false;
+    if (job.key !== undefined) this.#keys.delete(`${job.task} ${job.key}`);
+    job.state.isForgotten = true;
     return true;
   }
 

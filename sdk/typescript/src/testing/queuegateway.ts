@@ -73,6 +73,8 @@ export class QueueGateway implements Transport {
         return await this.#resultOf(this.#job(params.id));
       case 'jobs.cancel':
         return { changed: this.#jobs.cancel(this.#job(params.id)) };
+      case 'jobs.forget':
+        return { changed: this.#jobs.forget(this.#job(params.id)) };
       case 'jobs.signal':
         return { changed: signal(this.#job(params.id), String(params.name), bodyOf(params)) };
       case 'jobs.list':
@@ -92,7 +94,7 @@ export class QueueGateway implements Transport {
 
   #job(id: unknown): StoredJob {
     const job = this.#jobs.all.get(String(id));
-    if (!job) throw new UnibusError('job-not-found', `The fake queue has no job ${id}`);
+    if (!job || job.state.isForgotten) throw new UnibusError('job-not-found', `The fake queue has no job ${id}`);
     return job;
   }
 
@@ -131,6 +133,7 @@ export class QueueGateway implements Transport {
   #found(filters: Fields): Fields[] {
     const { service, key, group, tenant, tags = {}, phases } = filters as JobSearchOptions & { group?: string };
     const fits = (job: StoredJob) =>
+      !job.state.isForgotten &&
       Object.entries({ task: service, key, group, tenant }).every(([name, value]) => value === undefined || value === Object(job)[name]) &&
       Object.entries(tags).every(([name, value]) => job.tags[name] === value) &&
       (phases?.includes(job.phase) ?? true);

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Literal, ParamSpec, TypeVar, overload
 from .. import _celery, sync
 from .._bus import connect
 from .._connection import Settings
+from .._durations import Duration, seconds
 from .._exchange import running_loop
 from .._hooks import Hook
 from .._room import Room
@@ -21,10 +22,11 @@ from .._submissions import Submission
 from ..sync._twins import run_here
 from . import _django
 from ._definition import TaskDefinition
-from ._durations import Duration, seconds
+from ._jobs import AsyncTaskJob, TaskJob
 from ._late import LateJobs
 from ._link import AppLink
 from ._options import TaskOptions, checked, count
+from ._signature import TaskSignature
 from ._task import Task
 from ._worker import Worker
 
@@ -49,7 +51,7 @@ class App:
 
     Args:
         queue: The subject of the queue. Under ``unibus dev``, one that is missing is created.
-        include: Further modules with tasks of this app, which a worker imports.
+        include: Further modules with tasks of this app, which a worker imports, and `job` if it needs them.
         timeout: How long a submission may take, with the first connection.
         wait_for_node: How long connecting is tried again. By default, a submitter does so for 5 s, and a worker until a node answers.
 
@@ -183,6 +185,14 @@ class App:
         """
         await self._worker(concurrency, metrics, drain, only).run(owns_process=False)
 
+    def job(self, id: str) -> TaskJob[Any]:
+        """Finds a job by its id, or fails as ``job-not-found``. Its result has the type of its task, and is plain JSON without one."""
+        return TaskJob(run_here(self._find(id, blocks=True)))
+
+    async def ajob(self, id: str) -> AsyncTaskJob[Any]:
+        """Finds a job like `job`, from any event loop."""
+        return await self._find(id, blocks=False)
+
     def queue(self) -> sync.Room:
         """Returns the queue, for all that tasks have no method for, such as searches and the answers to questions."""
         return sync.Room(run_here(self._room(None, blocks=True)))
@@ -196,6 +206,13 @@ class App:
         self._late.wait()
         if link := self._links.pop(None, None):
             link._close()
+
+    async def _find(self, id: str, *, blocks: bool) -> AsyncTaskJob[Any]:
+        job = await (await self._room(None, blocks=blocks)).job(id)
+        if job._service not in self._tasks:
+            self._import_tasks()
+        task = self._tasks.get(job._service)
+        return AsyncTaskJob(job, task._definition.signature if task else TaskSignature(job._service, lambda: None, is_bound=False))
 
     async def _room(self, submission: Submission | None, *, blocks: bool) -> Room:
         if fake_room := self._fake_room:

@@ -7,9 +7,9 @@ from typing import Any, Generic, Literal, TypeVar, overload
 
 from .._attempts import IncomingJob
 from .._data import ChildJob
+from .._durations import Duration, seconds
 from .._errors import CallError
 from ..sync._twins import run_here
-from ._durations import Duration, seconds
 from ._signature import TaskSignature
 
 _R = TypeVar("_R")

@@ -12,10 +12,10 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any, TypeVar
 
+from .._durations import seconds
 from .._errors import UnibusError
 from . import _django
 from ._app import App
-from ._durations import seconds
 from ._options import count
 from ._task import Task
 

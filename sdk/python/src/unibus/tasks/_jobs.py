@@ -7,9 +7,9 @@ import logging
 from typing import TYPE_CHECKING, Generic, TypeVar
 
 from .. import _celery, _jobs
+from .._durations import Duration, seconds
 from ..sync import _bus
 from ..sync._twins import run_here
-from ._durations import Duration, seconds
 from ._link import worker_connection
 from ._signature import TaskSignature
 

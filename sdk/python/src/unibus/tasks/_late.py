@@ -48,7 +48,8 @@ class LateJobs:
             except UnibusError as error:
                 if error.code not in _PASSING:
                     raise
-                _log.warning("this process keeps a job of %s() and all later ones of commits, until the queue takes them: %s", task, error)
+                message = "this process keeps a job of %s() and all later ones of commits, until the queue takes them (%s)"
+                _log.warning(message, task, error.code)
         self._keep(task, submit)
 
     def _keep(self, task: str, submit: Submit) -> None:
@@ -87,5 +88,8 @@ class LateJobs:
         notice_fork()
         if thread := self._thread:
             thread.join(_EXIT_SECONDS)
-        if self._jobs:
-            _log.error("%d jobs of commits have not reached the queue, and are lost when this process ends", len(self._jobs))
+        with self._lock:
+            counts = collections.Counter(task for task, _ in self._jobs)
+        if counts:
+            jobs = ", ".join(f"{count} {'job' if count == 1 else 'jobs'} of {task}()" for task, count in counts.items())
+            _log.error("the end of this process loses what has not reached the queue after its commit: %s", jobs)

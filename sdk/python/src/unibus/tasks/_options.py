@@ -8,7 +8,7 @@ from typing import Any, TypedDict
 
 from .. import _celery
 from .._data import IfBusy, JobLabel
-from ._durations import Duration, Rate, rate, seconds
+from .._durations import Duration, Rate, rate, seconds
 
 _DURATIONS = frozenset({"retry_for", "backoff", "time_limit", "lease", "debounce", "max_delay", "delay", "timeout"})
 _RATES = frozenset({"rate_limit", "tenant_rate"})

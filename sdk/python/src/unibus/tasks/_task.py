@@ -242,5 +242,5 @@ class Task(Submitter[_P, _R]):
     async def _find(self, id: str, *, blocks: bool) -> AsyncTaskJob[_R]:
         job = await (await self._app._room(None, blocks=blocks)).job(id)
         if job._service != self.name:
-            raise UnibusError("job-not-found", f"the job {job.id} is not one of {self.name}(): find it with app.queue().job(id)")
+            raise UnibusError("job-not-found", f"the job {job.id} is not one of {self.name}(): find it with app.job(id)")
         return self._typed(job)

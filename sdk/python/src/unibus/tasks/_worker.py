@@ -122,13 +122,15 @@ class Worker:
 
     def _offer(self, queue: Room, task: TaskDefinition) -> Service:
         handler = task.handler()
-        return queue.work(
+        service = queue.work(
             task.name,
             _django.closing_connections_async(handler) if task.is_async else in_thread(_django.closing_connections(handler)),
             concurrency=min(task.options.get("concurrency") or self.concurrency, self.concurrency),
             total_concurrency=self.concurrency,
             **picked(task.options, *_LIMITS, "error_details", "park_at_once"),
         )
+        service._logs_attempts = True
+        return service
 
     async def _schedule(self, queue: Room, task: TaskDefinition) -> None:
         """Fails only for a mistake in the code. A worker that stopped at a full queue, say, would never empty it."""

@@ -47,6 +47,8 @@ class QueueLink:
                 return await self._wait(self._find(params["id"]))
             case "jobs.cancel":
                 return {"changed": self._store.cancel(self._find(params["id"]))}
+            case "jobs.forget":
+                return {"changed": self._store.forget(self._find(params["id"]))}
             case "jobs.signal":
                 return self._signal(self._find(params["id"]), params)
             case "jobs.list":

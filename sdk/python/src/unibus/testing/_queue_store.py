@@ -117,6 +117,14 @@ class QueueStore:
                 self._go_on(job, job._give_up(CallError("cancelled", "the job was cancelled")))
             return True
 
+    def forget(self, job: QueuedJob) -> bool:
+        with self._lock:
+            if job.phase != "failed":
+                return False
+            self._keys.pop((job.task, job.key), None)
+            del self.jobs[job.id]
+            return True
+
     def pass_timeout(self) -> bool:
         """Ends the first time-out of the youngest job that waits, so a child's before its parent's. Returns false if none has one."""
         with self._lock:
