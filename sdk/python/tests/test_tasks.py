@@ -80,7 +80,7 @@ class WorkerTest(BusTest):
                 with self.fails("failed", "KeyError\n  at broken (tests/shop_tasks.py:"):
                     await job.result()
                 self.assertEqual((await job.info()).attempts, attempts)
-            await worker.says("KeyError: 'secret'")
+            await worker.says("\nKeyError: 'secret'")
             self.assertRegex(worker.log, r"service broken, attempt 1\) has failed, .*\nTraceback .*\n  File .*shop_tasks.py.* in broken")
             self.assertIn('service="broken"', await asyncio.to_thread(scrape, await worker.says("serving metrics at ")))
 
