@@ -342,7 +342,8 @@ final class SalvageLedger {
             reopen(job);
             job.due = fail.due();
             job.attempts++;
-            if (members.hasSecondRules(link)) { // a worker's policy may allow more, and each worker marks the last failure
+            if (members.hasSecondRules(
+                    link)) { // a worker's policy may allow more, and each worker marks the last failure
                 job.maxAttempts = Math.max(job.maxAttempts, fail.isFinal() ? job.attempts : job.attempts + 1);
             }
             if (job.attempts >= job.maxAttempts || fail.isFinal()) {

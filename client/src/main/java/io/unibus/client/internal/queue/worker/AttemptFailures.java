@@ -60,7 +60,8 @@ final class AttemptFailures {
     private Duration nextBackoff() {
         double doubled = Math.min(backoff * Math.pow(2, earlier), (double) Math.max(backoff, LONGEST_BACKOFF));
         long delay = (long) (doubled * (0.75 + runtime.jitter() / 2));
-        return Duration.ofMillis(Math.min(delay, held.get().orElse(job).retries().leftAfterFailure(runtime.millis())));
+        return Duration.ofMillis(
+                Math.min(delay, held.get().orElse(job).retries().leftAfterFailure(runtime.millis())));
     }
 
     private QueueRecord failure(String code, String text, Optional<Duration> wanted) {
