@@ -77,6 +77,17 @@ class FakeQueueTest(Test):
         self.assertRegex(logs.output[0], r"until the queue takes them \(not-sent\)$")
         self.assertRegex(logs.output[1], r": 2 jobs of email\(\), 1 job of index\(\)$")
 
+    def test_what_a_queue_refuses_beside_a_debounce_is_refused(self) -> None:
+        @self.app.task(group="doc", debounce="5s")
+        def index(doc: int) -> None:
+            pass
+
+        skipping = index.options(debounce=None, if_busy="skip")
+        for refused in index.options(key="a"), skipping.options(key="a"), index.options(delay="1m"):
+            with self.fails("invalid-params"):
+                refused.submit(1)
+        self.assertEqual(self.queue.submitted, [])
+
     def test_keys_groups_and_debounce_hold(self) -> None:
         def save(doc: int, text: str = "") -> str:
             return text

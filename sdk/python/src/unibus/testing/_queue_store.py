@@ -35,6 +35,10 @@ class QueueStore:
         if_busy = "replace" if "debounce_ms" in options else options.get("if_busy", "wait")
         if if_busy != "wait" and "group" not in options:
             raise UnibusError("invalid-params", "if_busy and debounce need a group")
+        if if_busy != "wait" and "key" in options:
+            raise UnibusError("invalid-params", "a job that skips, replaces or debounces cannot have a key: give only the group")
+        if "debounce_ms" in options and options.keys() & {"delay_ms", "at"}:
+            raise UnibusError("invalid-params", "a debounce is the job's delay: give no other delay or time with it")
         with self._lock:
             earlier = self._keys.get((options["service"], options.get("key")))
             if earlier and earlier.phase != "cancelled":
