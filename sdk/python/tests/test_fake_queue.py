@@ -88,6 +88,18 @@ class FakeQueueTest(Test):
                 refused.submit(1)
         self.assertEqual(self.queue.submitted, [])
 
+    def test_a_job_replaces_only_one_that_replaces_too_and_has_no_signal(self) -> None:
+        @self.app.task(group="doc")
+        def index(doc: int) -> None:
+            pass
+
+        replacing = index.options(if_busy="replace")
+        plain, signalled = index.submit(1), replacing.submit(1)
+        signalled.signal("go", "now")
+        replacing.submit(1)
+        last = replacing.submit(1)
+        self.assertEqual([job.id for job in self.queue.submitted], [plain.id, signalled.id, last.id])
+
     def test_keys_groups_and_debounce_hold(self) -> None:
         def save(doc: int, text: str = "") -> str:
             return text

@@ -87,6 +87,7 @@ class QueueLink:
 
     def _signal(self, job: QueuedJob, params: Json) -> Json:
         is_new = job._fake.signal(params["name"], _content(params))
+        job._is_replaceable = False
         self._store.wake(job)
         return {"changed": is_new}
 

@@ -47,7 +47,7 @@ class QueueStore:
             if line and if_busy == "skip":
                 return line[0], True
             last, job = line[-1] if line else None, self._add(QueuedJob(options, content))
-            if last and if_busy == "replace" and not (last.attempts or last._parent):
+            if last and if_busy == "replace" and last._is_replaceable and not last.attempts:
                 last._successor = job
                 self.cancel(last)
             return job, False

@@ -60,6 +60,7 @@ class QueuedJob:
         self._is_parked = False
         self._is_in_attempt = False
         self._is_cancelled = False
+        self._is_replaceable = "debounce_ms" in options or options.get("if_busy") == "replace"
         self._failures = 0
         self._paused = 0.0
 
