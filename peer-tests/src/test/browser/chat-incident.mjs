@@ -76,6 +76,14 @@ async function search(page) {
   await finds(page, { Group: 'dock 1', Until: '2999-01-31 09:00' }, old);
   await finds(page, { 'Error contains': 'SUCH address' }, /^failedmail welcome-7 acmebounced(?!.*mail)/);
 
+  await page.evaluate(() => (location.hash += '&tenant=initech%20'));
+  await see(page, '#job-range', 'No jobs found');
+  await page.getByLabel('State', { exact: true }).selectOption('done');
+  await page.waitForURL(/state=done/);
+  assert.deepEqual(filtersOf(page), { state: 'done', tenant: 'initech ' });
+  await press(page, 'Clear filters');
+  await see(page, '#job-range', 'Jobs 1 to 25');
+
   await type(page, 'Until', '1h');
   await see(page, '#job-range', 'No jobs found');
   await type(page, 'Until', '2030-02-30');

@@ -44,16 +44,23 @@ export function showFilters(queue) {
   fill(byId('filter-problem'), problem, () => [problem]);
 }
 
+/**
+ * Trims only what somebody has typed. A name from a link stays exact, or it would select the jobs of another name.
+ * @param {keyof Filter} name
+ */
+function valueIn(name) {
+  const present = shown?.filter[name];
+  const { value } = field(name);
+  return value === present?.replace(/[\r\n]/g, '') ? present : value.trim(); // a field drops line breaks
+}
+
 /** @param {EventTarget | null} changed typed text replaces the address, so that Back skips its letters */
 function commit(changed) {
   clearTimeout(typing);
   if (!shown || !form.checkVisibility()) return;
   const isChoice = changed instanceof HTMLSelectElement;
   if (isChoice) field('failure').value = '';
-  shown.go(
-    filterOf((name) => field(name).value.trim()),
-    !isChoice,
-  );
+  shown.go(filterOf(valueIn), !isChoice);
   inFields = JSON.stringify(shown.filter);
 }
 
