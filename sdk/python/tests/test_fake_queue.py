@@ -131,6 +131,16 @@ class FakeQueueTest(Test):
             timed.submit(permanent=True).result()
         self.assertEqual([(job.phase, job.attempts) for job in self.queue.submitted], [("failed", count) for count in (2, 7, 3, 1)])
 
+    def test_stored_step_begins_the_time_of_the_retries_anew(self) -> None:
+        @self.app.task(bind=True, retry_for="1m")
+        def advance(job: unibus.sync.IncomingJob) -> None:
+            job.step(f"step {job.attempt}", lambda: None, independent=True)
+            if job.attempt < 4:
+                raise unibus.RetryAfterError(40)
+
+        advance.submit().result()
+        self.assertEqual([(job.phase, job.attempts) for job in self.queue.submitted], [("done", 4)])
+
     def test_children_are_retried_and_give_typed_results(self) -> None:
         @self.app.task(bind=True)
         async def square(job: unibus.IncomingJob, number: int) -> tuple[int, str | None]:

@@ -7,7 +7,7 @@ from contextlib import closing, contextmanager
 
 SCHEMA = """
 pragma journal_mode = wal;
-create table if not exists orders (id text primary key, placed_at real not null, job text);
+create table if not exists orders (id text primary key, placed_at real not null, job text, report text);
 create table if not exists products (id text primary key, title text not null default '', stock integer not null default 0);
 create table if not exists imported_batches (job text primary key);
 create table if not exists outbox (key text primary key, task text not null, arguments text not null, tries integer not null default 0);

@@ -1,6 +1,6 @@
 """The shop's background work. Run it with `unibus work tasks`."""
 
-from datetime import datetime, timedelta, timezone
+from datetime import datetime, timezone
 from urllib.error import HTTPError
 
 import database
@@ -34,9 +34,9 @@ def webhook(job: IncomingJob, customer: int, event: str) -> None:
 @app.task(bind=True, cron="30 2 * * *", zone="Europe/Berlin", retry_for="6h")
 def report(job: IncomingJob) -> None:
     until = job.tick or datetime.now(timezone.utc)  # a job that was submitted by hand has no tick
-    period = (until - timedelta(days=1)).timestamp(), until.timestamp()
     with database.transaction() as db:
-        (orders,) = db.execute("select count(*) from orders where placed_at >= ? and placed_at < ?", period).fetchone()
+        db.execute("update orders set report = ? where report is null and placed_at < ?", (job.id, until.timestamp()))
+        (orders,) = db.execute("select count(*) from orders where report = ?", (job.id,)).fetchone()
     providers.post("report", job.id, until=until.isoformat(), orders=orders)
 
 

@@ -136,9 +136,10 @@ class ShopTest(unittest.TestCase):
         self.queue.drain(check=False)
         self.assertEqual((self.queue.submitted[0].phase, self.post.call_count), ("failed", 1))
 
-    def test_report_counts_the_orders_of_the_last_day(self) -> None:
+    def test_each_order_is_in_one_report_also_after_missed_nights(self) -> None:
         self.place_order(500)
         with database.transaction() as db:
             db.execute("insert into orders (id, placed_at) values ('old', 0)")
         tasks.report.submit().result()
-        self.post.assert_any_call("report", mock.ANY, until=mock.ANY, orders=1)
+        tasks.report.submit().result()
+        self.assertEqual([call.kwargs["orders"] for call in self.post.call_args_list if call.args[0] == "report"], [2, 0])

@@ -15,7 +15,7 @@ from ._wire import Json
 _T = TypeVar("_T")
 
 _ANSWER_SECONDS = 0.5  # for the gateway to say how its own time-out has ended
-_UNCERTAIN = frozenset({"outcome-unknown", "gateway-lost", "closed", "cancelled", "internal"})
+_UNCERTAIN = frozenset({"outcome-unknown", "gateway-lost", "closed", "cancelled", "deadline", "internal"})
 
 
 class Submission:

@@ -131,5 +131,5 @@ export class Worker {
 function isTransient(error: unknown): error is UnibusError {
   if (hasCode(error, 'gateway-missing')) return Object(error.cause).syscall === 'connect'; // a shared gateway may start later
   if (error instanceof UnibusError && (error.status ?? 0) >= 500) return true;
-  return hasCode(error, 'unreachable', 'outcome-unknown', 'not-sent', 'deadline', 'overloaded');
+  return hasCode(error, 'unreachable', 'outcome-unknown', 'not-sent', 'deadline', 'overloaded', 'gateway-lost');
 }

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import contextlib
 import importlib
 import sys
+from collections.abc import Callable, Coroutine
 from typing import Any
 
 from ..sync._twins import run_here
-from ._late import Submit
+
+Submit = Callable[[bool], Coroutine[Any, Any, None]]
+"""Submits a job, and blocks instead of suspending if it is told to."""
 
 _INFO_KEY = "unibus.submissions"
 
@@ -50,10 +54,16 @@ class _Submissions:
         if transaction is not self._committed:
             return
         self._committed = None
-        for submit, blocks in waiting:
-            if transaction.nested:
-                self.add(_innermost(session), submit, blocks)
-            elif blocks:
-                run_here(submit(True))
-            else:  # an AsyncSession commits in a greenlet, from which this lets its event loop go on
-                sys.modules["sqlalchemy.util"].await_only(submit(False))
+        if transaction.nested:
+            self._waiting.setdefault(_innermost(session), []).extend(waiting)
+            return
+        with contextlib.ExitStack() as submissions:  # the failure of one stops no other
+            for submit, blocks in reversed(waiting):
+                submissions.callback(_run, submit, blocks)
+
+
+def _run(submit: Submit, blocks: bool) -> None:
+    if blocks:
+        run_here(submit(True))
+    else:  # an AsyncSession commits in a greenlet, from which this lets its event loop go on
+        sys.modules["sqlalchemy.util"].await_only(submit(False))

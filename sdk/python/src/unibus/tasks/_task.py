@@ -207,7 +207,7 @@ class CommitSubmitter(Generic[_P]):
         _wire.job_options(request)  # refuses wrong options while the transaction can still fail
 
         async def submit(blocks: bool) -> None:
-            await self._task._app._late.submit(request.service, lambda blocks: self._task._submit(request, blocks=blocks), blocks=blocks)
+            await self._task._app._late.submit(request, lambda job, blocks: self._task._submit(job, blocks=blocks), blocks=blocks)
 
         if self._session is None or isinstance(self._session, str):
             _django.on_commit(self._session, lambda: run_here(submit(True)))

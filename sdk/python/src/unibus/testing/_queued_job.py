@@ -63,6 +63,7 @@ class QueuedJob:
         self._is_replaceable = "debounce_ms" in options or options.get("if_busy") == "replace"
         self._failures = 0
         self._paused = 0.0
+        self._steps_at_failure = 0
 
     def __repr__(self) -> str:
         return f"<QueuedJob {self.task} {self.args!r} {self.phase}>"
@@ -115,6 +116,8 @@ class QueuedJob:
             return None
         if cause is None and (attempt.has_failed or self._is_cancelled):
             return None
+        if len(self._flows.steps.values) > self._steps_at_failure:  # a stored step begins the time of `retry_for` anew
+            self._steps_at_failure, self._paused = len(self._flows.steps.values), 0
         if self._is_last_attempt(policy):
             return None
         backoff = self._options.get("backoff_ms", 0) / 1000 or policy.get("backoff") or 1
