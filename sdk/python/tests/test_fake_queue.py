@@ -70,7 +70,7 @@ class FakeQueueTest(Test):
         late, submit = LateJobs(), mock.AsyncMock(side_effect=unibus.UnibusError("not-sent", "submit again"))
         with self.assertLogs("unibus") as logs, mock.patch("unibus.tasks._late._EXIT_SECONDS", 0):
             for task in "email", "index", "email":
-                await late.submit(task, submit, blocks=False)
+                await late.submit(unibus.JobRequest(task), submit, blocks=False)
             late.wait()
         submit.side_effect = None
         late.wait()
