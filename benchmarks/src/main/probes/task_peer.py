@@ -4,6 +4,7 @@ task JOBS, work JOBS   runs that many jobs in this way, and answers the results 
 """
 
 import asyncio
+import functools
 import sys
 import time
 from collections.abc import Awaitable, Callable, Iterator
@@ -37,8 +38,7 @@ async def run_task(number: int) -> object:
     return await (await task.asubmit(number=number, text=TEXT)).result()
 
 
-async def run_job(number: int) -> object:
-    queue = await app.aqueue()
+async def run_job(queue: unibus.Room, number: int) -> object:
     return (await (await queue.submit("work", json={"number": number, "text": TEXT})).result()).json()
 
 
@@ -48,16 +48,20 @@ async def repeat(action: Callable[[int], Awaitable[object]], numbers: Iterator[i
             raise ValueError(f"job {number} has a wrong result")
 
 
-async def main() -> None:
-    worker = asyncio.create_task(app.arun(concurrency=SLOTS))
-    await run_task(0)
-    await (await app.aqueue()).work("work", handle, concurrency=SLOTS)
+async def answer_lines(ways: dict[str, Callable[[int], Awaitable[object]]]) -> None:
     print("ready", flush=True)
     while line := await asyncio.to_thread(sys.stdin.readline):
         way, jobs = line.split()
         numbers, begin = iter(range(int(jobs))), time.perf_counter()
-        await asyncio.gather(*(repeat(run_task if way == "task" else run_job, numbers) for _ in range(2 * SLOTS)))
+        await asyncio.gather(*(repeat(ways[way], numbers) for _ in range(2 * SLOTS)))
         print(int(jobs) / (time.perf_counter() - begin), flush=True)
+
+
+async def main() -> None:
+    worker = asyncio.create_task(app.arun(concurrency=SLOTS))
+    async with unibus.connect() as working, unibus.connect() as submitting:  # an app has these two connections too
+        await (await working.room(queue_name)).work("work", handle, concurrency=SLOTS)
+        await answer_lines({"task": run_task, "work": functools.partial(run_job, await submitting.room(queue_name))})
     worker.cancel()
 
 

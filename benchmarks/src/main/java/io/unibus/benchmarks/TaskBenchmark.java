@@ -2,10 +2,15 @@ package io.unibus.benchmarks;
 
 import static io.unibus.benchmarks.ReleasePair.inTurns;
 
+import java.io.IOException;
+import java.util.function.ToDoubleFunction;
+
 /** Measures tasks in turns with the same handlers under {@code work}. One program submits the jobs, runs them and reads their results. */
 final class TaskBenchmark {
     private final BenchmarkRun run;
     private final BundleUnderTest bundle;
+
+    private record Cost(double perSecond, double micros) {}
 
     private TaskBenchmark(BenchmarkRun run, BundleUnderTest bundle) {
         this.run = run;
@@ -30,10 +35,21 @@ final class TaskBenchmark {
             probe.ask("task " + 2 * jobs);
             probe.ask("work " + 2 * jobs);
             run.eachRound(language, round -> {
-                ReleasePair<Double> rates =
-                        inTurns(round, () -> probe.askNumber("task " + jobs), () -> probe.askNumber("work " + jobs));
-                run.report().compare("tasks, " + language, MeasureUnit.PER_SECOND, rates.own(), "work", rates.old());
+                ReleasePair<Cost> costs =
+                        inTurns(round, () -> costOf(probe, "task", jobs), () -> costOf(probe, "work", jobs));
+                report(language + ": jobs", MeasureUnit.PER_SECOND, costs, Cost::perSecond);
+                report(language + ": the program's processor time", MeasureUnit.MICROS, costs, Cost::micros);
             });
         }
+    }
+
+    private void report(String what, MeasureUnit unit, ReleasePair<Cost> costs, ToDoubleFunction<Cost> figure) {
+        run.report().compare(what, unit, figure.applyAsDouble(costs.own()), "work", figure.applyAsDouble(costs.old()));
+    }
+
+    private static Cost costOf(LineProcess probe, String way, int jobs) throws IOException, InterruptedException {
+        double before = ChildProcess.processorSecondsOf(probe.handle());
+        double perSecond = probe.askNumber(way + " " + jobs);
+        return new Cost(perSecond, 1e6 * (ChildProcess.processorSecondsOf(probe.handle()) - before) / jobs);
     }
 }
