@@ -428,9 +428,9 @@ final class ClientPromisesTest {
         room.history().copy();
         bob.stop();
         say(alice, room, "abcdefghi".split(""));
-        bob.start();
         world.node.onPage =
                 length -> bob.network.requestFailure = bob.texts(room).contains("a") ? 1 : 0;
+        bob.start();
         world.time.pass(Duration.ofSeconds(5));
         world.node.onPage = length -> {};
         assertThat(bob.texts(room)).endsWith("h");

@@ -90,7 +90,7 @@ public final class Gateway implements AutoCloseable {
 
     private void run(Function<ClientListener, UnibusClient> connect) {
         try (UnibusClient connected = connect.apply(context.events())) {
-            connected.onRoom(context.events()::onRoom);
+            connected.onRoomJoined(context.events()::onRoomJoined);
             if (client.complete(connected)) {
                 connected.run();
             }

@@ -149,6 +149,22 @@ final class EvilBusIT extends EvilSceneBase {
         scene.assertRefused(first, FrameRefusal.REPLAYED);
     }
 
+    @Test
+    void aFrameThatComesAgainIsRefusedByASuccessorThatHasStartedEarly() throws Exception {
+        try (UnibusClient successor = bob.connectBeside(scene.evil.http())) {
+            scene.say("for the predecessor");
+            bob.awaitShown("for the predecessor");
+            byte[] frame = scene.lastHeard().data();
+            bob.close();
+
+            successor.room(scene.room.id()).subscribe(message -> bob.shown().add(message.text()));
+            scene.say("for the successor");
+            bob.awaitShown("for the successor");
+
+            scene.assertRefused(frame, FrameRefusal.REPLAYED);
+        }
+    }
+
     /** The node hides the room, which ends it for the client, and then shows it again. */
     @Test
     void aFrameThatComesAgainIsRefusedAfterTheRoomWasHidden() throws Exception {

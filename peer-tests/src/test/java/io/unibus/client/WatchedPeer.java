@@ -41,13 +41,18 @@ final class WatchedPeer implements ClientListener, AutoCloseable {
     /** Connects, after closing the connection that there was. */
     UnibusClient connect(URI node) {
         close();
-        UnibusClient connected = UnibusClient.builder(node)
+        UnibusClient connected = connectBeside(node);
+        client = Optional.of(connected);
+        return connected;
+    }
+
+    /** Returns a further client with the same state directory, which the caller closes. */
+    UnibusClient connectBeside(URI node) {
+        return UnibusClient.builder(node)
                 .identity(identity)
                 .state(state)
                 .listener(this)
                 .connect();
-        client = Optional.of(connected);
-        return connected;
     }
 
     /** Connects, and begins to listen in a room. */

@@ -45,8 +45,8 @@ final class RoomKeepCommand extends PeerCommand {
         try (UnibusClient bus = peer().bus().listener(notices).connect()) {
             List.of("TERM", "INT").forEach(signal -> ProcessSignals.handle(signal, bus::stop));
             notices.tell("online as " + bus.endpoint() + "; Ctrl-C ends it");
-            bus.onRoom(room -> {
-                if (room.info().policy().encrypted() && room.info().role() == MemberRole.OWNER) {
+            bus.onRoomJoined(room -> {
+                if (room.policy().encrypted() && room.role() == MemberRole.OWNER) {
                     notices.tell("keeping " + room.subject());
                 }
             });

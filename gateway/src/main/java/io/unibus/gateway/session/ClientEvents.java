@@ -1,11 +1,11 @@
 package io.unibus.gateway.session;
 
-import io.unibus.client.BusRoom;
 import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
 import io.unibus.client.MessageLoss;
 import io.unibus.client.RefusedFrame;
 import io.unibus.client.RoomInvitation;
+import io.unibus.client.RoomRef;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.GatewayException;
@@ -49,8 +49,8 @@ public final class ClientEvents implements ClientListener {
         return Json.object().with("room_id", room.value());
     }
 
-    public void onRoom(BusRoom room) {
-        tell("room-joined", JsonViews.room(room.info()));
+    public void onRoomJoined(RoomRef room) {
+        tell("room-joined", JsonViews.room(room));
     }
 
     @Override

@@ -22,12 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class RevocationLookup {
     private static final Logger log = LoggerFactory.getLogger(RevocationLookup.class);
 
-    /**
-     * The size up to which a room's revoked members are counted for each member; beyond it, for owners only. All members list
-     * their rooms after each change, so the work grows with the square of this.
-     */
-    private static final int SMALL_ROOM = 100;
-
     private final Store store;
     private final Map<Endpoint, Boolean> known = new HashMap<>();
 
@@ -69,7 +63,7 @@ public final class RevocationLookup {
     }
 
     private long countRevoked(RoomState room, MemberRole askedBy) {
-        return askedBy == MemberRole.OWNER || room.members().size() <= SMALL_ROOM
+        return MemberRoom.countsRevoked(askedBy, room.members().size())
                 ? room.members().keySet().stream().filter(this::isRevoked).count()
                 : 0;
     }

@@ -60,6 +60,9 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
 
     private boolean closed;
 
+    /** False while the chain is only the stored one: it has not been compared with the node's members, and no key was fetched. */
+    private volatile boolean isFetched;
+
     private volatile Runnable onNewRights = () -> {};
 
     private RoomEpochs(
@@ -80,10 +83,23 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
      */
     public static RoomEpochs open(
             Endpoint self, PinnedChain verified, RoomChains chains, EpochKeySource keySource, LongSupplier nanoTime) {
-        RoomEpochs epochs = new RoomEpochs(self, chains, keySource, nanoTime, verified.state());
-        epochs.advanceLatest(verified.state(), chains.lostRemovals(verified).members());
+        RoomEpochs epochs = stored(self, verified, chains, keySource, nanoTime);
         epochs.addKey(verified, verified.state().epoch());
+        epochs.isFetched = true;
         return epochs;
+    }
+
+    /** Returns the epochs of a stored chain without a request. The first fetch compares the members, and opens the key. */
+    public static RoomEpochs stored(
+            Endpoint self, PinnedChain stored, RoomChains chains, EpochKeySource keySource, LongSupplier nanoTime) {
+        RoomEpochs epochs = new RoomEpochs(self, chains, keySource, nanoTime, stored.state());
+        epochs.advanceLatest(stored.state(), chains.lostRemovals(stored).members());
+        return epochs;
+    }
+
+    /** Returns whether this client has checked the chain with a node, and fetched its key. */
+    public boolean isFetched() {
+        return isFetched;
     }
 
     /** Sets the action for rights that were learned from a frame, and of which no later hint would tell. It must not block. */
@@ -145,13 +161,17 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
 
     /** Fetches and verifies the new links, and the key of the latest epoch, for sealing. Returns the last link's number. */
     long fetchLatest() {
-        PinnedChain verified = chains.refresh(room()).orElseThrow(() -> RoomChains.notAdopted(room()));
+        Optional<PinnedChain> found =
+                isFetched ? chains.refresh(room()) : chains.confirm(room()).map(ConfirmedChain::chain);
+        PinnedChain verified = found.orElseThrow(() -> RoomChains.notAdopted(room()));
         ChainState last = verified.state();
         if (last.member(self).isPresent() && !keys.containsKey(last.epoch())) {
             addKey(verified, last.epoch());
         }
-        return advanceLatest(
+        long number = advanceLatest(
                 last, hasLostRemovals() ? chains.lostRemovals(verified).members() : Set.of());
+        isFetched = true;
+        return number;
     }
 
     /** Seals by a state from now on, unless a later one is known. Returns the number of the latest link. */

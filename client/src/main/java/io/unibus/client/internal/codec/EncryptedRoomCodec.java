@@ -38,7 +38,7 @@ public final class EncryptedRoomCodec implements RoomCodec {
     /** The identity that signs frames, and the source of the randomness of its sessions. */
     public record FrameSigner(Endpoint endpoint, EndpointSigner signatures, SecureRandom random) {}
 
-    /** @param replays the frames that the lane has received, also in earlier processes */
+    /** @param replays the frames that the lane has received */
     public EncryptedRoomCodec(
             RoomEpochs epochs,
             FrameSigner signer,
@@ -116,6 +116,11 @@ public final class EncryptedRoomCodec implements RoomCodec {
     @Override
     public Optional<ReplayMarks> marks() {
         return Optional.of(replays.marks());
+    }
+
+    @Override
+    public void addPast(ReplayMarks marks) {
+        replays.addPast(marks.upTo(epoch()));
     }
 
     @Override

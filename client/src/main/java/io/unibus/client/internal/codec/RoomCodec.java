@@ -41,6 +41,9 @@ public interface RoomCodec extends AutoCloseable {
     /** Returns the marks of the frames that the lane has received live; empty when this codec does not detect replays. */
     Optional<ReplayMarks> marks();
 
+    /** Counts the frames that an earlier process has marked as received, if this codec detects replays. */
+    default void addPast(ReplayMarks marks) {}
+
     /** Returns the one decoder that follows the end of the history. What it accepts counts for {@link #marks}. */
     HistoryDecoder followingEnd();
 

@@ -5,6 +5,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.RoomForkedException;
 import io.unibus.client.RoomInvitation;
+import io.unibus.client.RoomRef;
 import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.chain.RoomChains;
@@ -38,7 +39,8 @@ import java.util.stream.Collectors;
 /**
  * Keeps a client's rooms in step with those that the node lists: joins new ones, several at once, and ends those that are
  * gone. Accepts invitations automatically if their signer is one of the accepted inviters. It asks about a room only when
- * the list shows a change, and about an invitation only if its signer matters to the program. Thread-safe.
+ * the list shows a change, and about an invitation only if its signer matters to the program. A room's traffic is received only once the
+ * program has the room, from {@link #join} or {@link #onRoom}. Thread-safe.
  */
 public final class RoomDirectory {
     /** The time for which a caller waits for rooms that other threads open, each with requests that have their own limit. */
@@ -124,9 +126,31 @@ public final class RoomDirectory {
         return Set.copyOf(inviters);
     }
 
-    /** Calls a handler once for each room, present and future. */
+    /**
+     * Uses each room, present and future, and calls a handler once for it. Waits until the present ones are ready, so that the handler
+     * misses no message that is sent afterwards. It gives that up with the first room that takes too long.
+     */
     public void onRoom(Consumer<JoinedRoom> handler) {
-        table.addHandler(handler).forEach(room -> room.runHandler(() -> handler.accept(room)));
+        List<JoinedRoom> unused =
+                table.joined().stream().filter(room -> !room.isUsed()).toList();
+        forEachRoom(room -> {
+            room.use();
+            room.runHandler(() -> handler.accept(room));
+        });
+        for (JoinedRoom room : unused) {
+            if (!room.awaitReady()) {
+                return;
+            }
+        }
+    }
+
+    /** Calls a handler once for each room, present and future, without using it. */
+    public void onJoined(Consumer<RoomRef> handler) {
+        forEachRoom(room -> room.runHandler(() -> handler.accept(room.ref())));
+    }
+
+    private void forEachRoom(Consumer<JoinedRoom> action) {
+        table.addHandler(action).forEach(action);
     }
 
     /** Returns the verified invitations. The first call waits for those that nothing has needed so far. */
@@ -148,7 +172,7 @@ public final class RoomDirectory {
     }
 
     /**
-     * Returns a joined room, or joins it now.
+     * Returns a room for use, and joins it if necessary.
      *
      * @throws RoomForkedException when its chain was found to be forked, which is final
      */
@@ -174,6 +198,7 @@ public final class RoomDirectory {
                     throw fork;
                 }
                 if (!joined.room().isClosed()) {
+                    joined.room().use();
                     return joined.room();
                 }
             }
@@ -206,6 +231,7 @@ public final class RoomDirectory {
             release(claim, claim.before());
             throw e;
         }
+        room.use();
         begin(claim, room);
         return room;
     }
@@ -214,8 +240,8 @@ public final class RoomDirectory {
         table.join(claim, room)
                 .ifPresentOrElse(
                         handlers -> {
-                            handlers.forEach(handler -> room.runHandler(() -> handler.accept(room)));
-                            room.listen(); // after them, so that they come before the first message
+                            handlers.forEach(handler -> handler.accept(room));
+                            room.start();
                         },
                         () -> room.close(new ClientClosedException("the client was closed")));
         released(claim);
@@ -373,7 +399,9 @@ public final class RoomDirectory {
         openings.incrementAndGet();
         client.runtime().executor(ClientRuntime.Work.REQUESTS).execute(() -> {
             try {
-                RoomOpener.VerifiedRoom verified = opener.verify(listed, offer);
+                Optional<RoomOpener.VerifiedRoom> unchanged =
+                        offer.isEmpty() ? opener.findUnchanged(listed) : Optional.empty();
+                RoomOpener.VerifiedRoom verified = unchanged.orElseGet(() -> opener.verify(listed, offer));
                 if (offer.isPresent()) {
                     client.memory().join(listed.roomId());
                 }

@@ -49,8 +49,14 @@ final class RoomOpener {
      * @param chain empty in a room without encryption
      * @param revoked the members that the node calls revoked
      * @param link the link that there was before the chain was fetched
+     * @param isStored whether the chain is only the stored one
      */
-    record VerifiedRoom(RoomRef room, Optional<PinnedChain> chain, Set<Endpoint> revoked, Optional<BusLink> link) {}
+    record VerifiedRoom(
+            RoomRef room,
+            Optional<PinnedChain> chain,
+            Set<Endpoint> revoked,
+            Optional<BusLink> link,
+            boolean isStored) {}
 
     RoomOpener(EncryptedRoomCodec.FrameSigner signer, RoomChains chains, EpochKeySource keys, ClientParts client) {
         this.signer = signer;
@@ -92,7 +98,7 @@ final class RoomOpener {
         if (isPlain(listed, offer.flatMap(Offer::preview))) {
             RoomRef plain = new RoomRef(id, listed.subject(), listed.epoch(), listed.policy(), listed.role());
             return new VerifiedRoom(
-                    plain, Optional.empty(), Set.of(), client.session().link());
+                    plain, Optional.empty(), Set.of(), client.session().link(), /* isStored= */ false);
         }
         return verifyChain(id, offer);
     }
@@ -103,10 +109,31 @@ final class RoomOpener {
         ConfirmedChain confirmed = chains.confirm(id).orElseThrow(() -> RoomChains.notAdopted(id));
         PinnedChain chain = confirmed.chain();
         offer.flatMap(Offer::preview).ifPresent(chains::requireContinued);
-        ChainState state = chain.state();
-        RoomRef room = new RoomRef(
-                id, state.subject(), state.epoch(), state.policy(), self(state).role());
-        return new VerifiedRoom(room, Optional.of(chain), confirmed.revoked(), link);
+        return new VerifiedRoom(
+                refOf(chain.state()), Optional.of(chain), confirmed.revoked(), link, /* isStored= */ false);
+    }
+
+    /** Returns a room with its stored chain, without a request; empty unless its entry shows that a node has no news of it. */
+    Optional<VerifiedRoom> findUnchanged(MemberRoom listed) {
+        if (!isListedWithChain(listed) || listed.revokedMembers() > 0) {
+            return Optional.empty();
+        }
+        Optional<BusLink> link = client.session().link();
+        return chains.known(listed.roomId())
+                .filter(chain -> JoinedRoom.agree(listed, chain.state())
+                        && MemberRoom.countsRevoked(
+                                listed.role(), chain.state().members().size()))
+                .map(chain -> new VerifiedRoom(
+                        refOf(chain.state()), Optional.of(chain), Set.of(), link, /* isStored= */ true));
+    }
+
+    private RoomRef refOf(ChainState state) {
+        return new RoomRef(
+                state.room(),
+                state.subject(),
+                state.epoch(),
+                state.policy(),
+                self(state).role());
     }
 
     private ChainMember self(ChainState state) {
@@ -135,7 +162,7 @@ final class RoomOpener {
                 listed, new RoomInvitation(id, state.subject(), preview.inviter(), members), Optional.of(preview));
     }
 
-    /** Fetches the key of a room, and returns the room, which does not listen yet. */
+    /** Returns a room that is not used yet. Fetches its key, unless its chain is only the stored one. */
     JoinedRoom open(VerifiedRoom verified) {
         RoomId id = verified.room().roomId();
         boolean isQueue = verified.chain()
@@ -143,31 +170,19 @@ final class RoomOpener {
                 .isPresent();
         ClientRuntime runtime = isQueue ? client.checkedRuntime() : client.runtime();
         HeadSightings sightings = new HeadSightings();
-        Optional<ReplayGuard> guard = verified.chain().map(chain -> guardOf(chain.state()));
         Optional<RoomEpochs> epochs = verified.chain()
-                .map(chain -> RoomEpochs.open(signer.endpoint(), chain, chains, keys, runtime::nanoTime));
+                .map(chain -> verified.isStored()
+                        ? RoomEpochs.stored(signer.endpoint(), chain, chains, keys, runtime::nanoTime)
+                        : RoomEpochs.open(signer.endpoint(), chain, chains, keys, runtime::nanoTime));
         RoomCodec codec = epochs.isEmpty()
                 ? new PlainRoomCodec(id, client.sentIds()::contains, runtime)
                 : new EncryptedRoomCodec(
                         epochs.get(),
                         signer,
-                        guard.orElseThrow(),
+                        replays.computeIfAbsent(id, first -> new ReplayGuard()),
                         sightings,
                         new SessionGaps((sender, frames) -> client.listener().onMissing(id, sender, frames)),
                         runtime);
         return new JoinedRoom(verified.room(), epochs, verified.revoked(), sightings, codec, verified.link(), client);
-    }
-
-    private ReplayGuard guardOf(ChainState room) {
-        ReplayGuard known = replays.get(room.room());
-        if (known != null) {
-            return known;
-        }
-        ReplayGuard restored = client.memory()
-                .marks(room.room())
-                .map(marks -> ReplayGuard.restore(marks.replays().upTo(room.epoch())))
-                .orElseGet(ReplayGuard::new);
-        replays.put(room.room(), restored);
-        return restored;
     }
 }

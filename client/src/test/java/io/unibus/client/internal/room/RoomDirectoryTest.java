@@ -82,12 +82,14 @@ final class RoomDirectoryTest {
         client.nodes.onLogin = link -> link.forbidden.add("room");
         RoomId id = client.addJoined("room");
         client.start();
+        JoinedRoom room = directory.join(id);
         runtime.runReady();
+        assertThat(room.messages().isGranted()).isFalse();
 
         client.nodes.link().forbidden.clear();
         hint();
 
-        assertThat(directory.join(id).messages().isGranted()).isTrue();
+        assertThat(room.messages().isGranted()).isTrue();
     }
 
     @Test
@@ -246,6 +248,7 @@ final class RoomDirectoryTest {
     void aRoomThatTheNodeHasRefusedIsJoinedAgain() {
         RoomId id = client.addJoined("room");
         client.start();
+        directory.onRoom(room -> {});
         JoinedRoom first = directory.join(id);
 
         first.close(new ProblemException(403, "forbidden", "Refused."));

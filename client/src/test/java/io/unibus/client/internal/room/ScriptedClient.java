@@ -114,7 +114,9 @@ final class ScriptedClient {
     }
 
     void subscribe(RoomId room, Consumer<String> handler) {
-        subscribe(directory.join(room), handler);
+        JoinedRoom joined = directory.join(room);
+        joined.awaitGrant();
+        subscribe(joined, handler);
     }
 
     static void subscribe(JoinedRoom room, Consumer<String> handler) {
