@@ -196,11 +196,14 @@ final class EvilQueueTest {
         JobHandle job = scene.submit(JOB.text("genuine"));
         alice.process().pause();
         upload(madeUp(new QueueRecord.Sweep()), carol);
+        // Or Bob could upload his misled state before Alice's repair, and be reported too.
+        bob.network.refusalOfChanges = Optional.of(FakeRoutes.Answer.problem(503, "store-unavailable"));
         scene.work(bob, Duration.ZERO);
         assertThat(scene.jobs(bob).list()).isEmpty();
         alice.process().resume();
 
         assertThat(job.await(MINUTE).text()).isEqualTo("genuine");
+        bob.network.refusalOfChanges = Optional.empty();
         world.time.pass(MINUTE);
         assertThat(alice.falseCheckpoints).containsExactly(Optional.of(carol.endpoint()));
         assertThat(bob.falseCheckpoints).containsOnly(Optional.of(carol.endpoint()));

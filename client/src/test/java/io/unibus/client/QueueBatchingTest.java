@@ -9,11 +9,10 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Queue;
+import java.util.stream.Stream;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,14 +24,13 @@ final class QueueBatchingTest {
     private static final Offset<Long> JITTER = Offset.offset(5L);
 
     private final QueueScene scene = new QueueScene();
-    private final Queue<Integer> handlerMillis = new ArrayDeque<>();
 
     @BeforeEach
     void startWorker() {
         scene.world.peers.forEach(peer -> peer.network.latency = Duration.ofMillis(10));
         SimulatedProcess worker = scene.world.bob.process();
         scene.work(scene.world.bob, job -> {
-            worker.await(() -> false, Duration.ofMillis(handlerMillis.remove()));
+            worker.await(() -> false, Duration.ofMillis(Long.parseLong(job.text())));
         });
         millisToFirstResult(1); // by which both have read the log
     }
@@ -85,10 +83,11 @@ final class QueueBatchingTest {
 
     /** Runs jobs that take so many milliseconds side by side, until all have ended. */
     private long millisToFirstResult(Integer... lengths) {
-        Collections.addAll(handlerMillis, lengths);
+        List<JobRequest> requests =
+                Stream.of(lengths).map(millis -> JOB.text(millis.toString())).toList();
         SimulatedProcess submitter = scene.world.alice.process();
         long begin = submitter.nanoTime();
-        List<JobHandle> jobs = scene.jobs(scene.world.alice).submitAll(Collections.nCopies(lengths.length, JOB));
+        List<JobHandle> jobs = scene.jobs(scene.world.alice).submitAll(requests);
         jobs.get(0).await(LONG);
         long nanos = submitter.nanoTime() - begin;
         scene.world.time.pass(MOMENT);
