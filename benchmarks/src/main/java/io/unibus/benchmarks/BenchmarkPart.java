@@ -27,6 +27,7 @@ enum BenchmarkPart {
     STEPS,
     TURNS,
     TASKS,
+    FEATURES,
     FILES,
     FILE_MEMORY,
     FLOW_MEMORY,
@@ -89,6 +90,7 @@ enum BenchmarkPart {
             case COST -> CostBenchmark.run(run);
             case WAITS -> WaitBenchmark.run(run);
             case TASKS -> TaskBenchmark.run(run);
+            case FEATURES -> FeatureBenchmark.run(run);
             case TURNS -> TurnBenchmark.run(run);
             case STEPS -> StepBenchmark.run(run);
             case JOB_SEARCH -> JobSearchBenchmark.run(run);

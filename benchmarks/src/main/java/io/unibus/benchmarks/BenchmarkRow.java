@@ -30,7 +30,15 @@ enum BenchmarkRow {
     SLEEPS(BenchmarkPart.STEPS),
     QUESTIONS(BenchmarkPart.STEPS),
     PRIVATE(BenchmarkPart.STEPS),
-    SHARED(BenchmarkPart.STEPS);
+    SHARED(BenchmarkPart.STEPS),
+    TASKS(BenchmarkPart.FEATURES),
+    TENANTS(BenchmarkPart.FEATURES),
+    DEBOUNCE(BenchmarkPart.FEATURES),
+    TRIES(BenchmarkPart.FEATURES),
+    UNDO(BenchmarkPart.FEATURES),
+    SPAWNS(BenchmarkPart.FEATURES),
+    SEARCH(BenchmarkPart.FEATURES),
+    FAMILY(BenchmarkPart.FEATURES);
 
     private final BenchmarkPart part;
 
