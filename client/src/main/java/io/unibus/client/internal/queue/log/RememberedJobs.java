@@ -8,22 +8,25 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Ended jobs by their ids, oldest first, within a limit of memory. Not thread-safe. */
+/**
+ * Ended jobs by their ids, oldest first, within a limit of memory. The youngest stays even if it exceeds that alone, as a parent of many
+ * children does, since such a job takes longest to read again. Not thread-safe.
+ */
 final class RememberedJobs {
     /** About 20,000 jobs without steps and errors. */
     private static final long MAX_WEIGHT = 2 << 20;
 
     private final Map<BinaryId, LedgerJob> jobs = new LinkedHashMap<>();
     private long weight;
-    private boolean isComplete = true;
 
     /** Adds a job, and returns the youngest of those that it has displaced. */
     Optional<LedgerJob> add(LedgerJob job) {
         weight += jobs.putIfAbsent(job.id(), job) == null ? job.wholeWeight() : 0;
         LedgerJob displaced = null;
-        for (Iterator<LedgerJob> oldest = jobs.values().iterator(); weight > MAX_WEIGHT; oldest.remove()) {
+        Iterator<LedgerJob> oldest = jobs.values().iterator();
+        while (weight > MAX_WEIGHT && jobs.size() > 1) {
             displaced = oldest.next();
-            isComplete = false;
+            oldest.remove();
             weight -= displaced.wholeWeight();
         }
         return Optional.ofNullable(displaced);
@@ -32,11 +35,6 @@ final class RememberedJobs {
     /** Returns whether jobs of that weight would displace half of all. */
     static boolean isHalf(long weight) {
         return weight > MAX_WEIGHT / 2;
-    }
-
-    /** Returns whether no job was displaced. */
-    boolean isComplete() {
-        return isComplete;
     }
 
     Optional<LedgerJob> find(BinaryId id) {
