@@ -8,6 +8,7 @@ import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.client.internal.inspect.JobScope;
 import io.unibus.client.internal.inspect.JobStory;
 import io.unibus.client.internal.inspect.QueueAdmin;
 import io.unibus.client.job.JobContent;
@@ -126,6 +127,23 @@ final class ArchivePromisesTest {
         JobDetails child = later.search(JobQuery.all().error("CARD")).next();
         assertThat(child.errors()).map(JobDetails.AttemptError::text).containsExactly("The card has expired.");
         assertFails("declined", later.find(child.info().id()).orElseThrow());
+    }
+
+    @Test
+    void searchWithoutChildrenFindsTheirParentsInLogAndArchive() {
+        world.alice.in(scene.room).upgrade();
+        scene.jobs(world.bob).work("child", run -> {});
+        scene.work(world.bob, run -> run.join(List.of(run.spawn("pay", JobRequest.to("child").tag("n", "1")))));
+        String archived = finish(JOB.tenant("acme").key("first"));
+        scene.trim();
+        String recent = finish(JOB);
+        JobScope roots = new JobScope(
+                JobQuery.all(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
+
+        for (JobQueue reader : List.of(scene.jobs(world.alice), newcomer())) {
+            assertThat(idsOf(QueueAdmin.of(reader).stories().search(roots))).containsExactly(recent, archived);
+            assertThat(idsOf(reader.search(JobQuery.all()))).hasSize(4).doesNotHaveDuplicates();
+        }
     }
 
     @Test

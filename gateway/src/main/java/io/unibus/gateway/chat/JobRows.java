@@ -18,9 +18,6 @@ import java.util.Optional;
 final class JobRows {
     private static final int PAGE_JOBS = 25;
 
-    /** The number of folded children after which a page ends early. The largest family still leaves room for its parent. */
-    private static final int MAX_SKIPPED = 110_000;
-
     private static final int MAX_FOLDED = 10;
     private static final List<JobPhase> CHILD_ORDER = List.of(
             JobPhase.FAILED, JobPhase.DELAYED, JobPhase.RUNNING, JobPhase.WAITING, JobPhase.CANCELLED, JobPhase.DONE);
@@ -32,22 +29,13 @@ final class JobRows {
      * {@code folds_children}, a child appears only in the row of its parent.
      */
     static JsonMap page(JobQueue queue, JsonMap params) {
-        boolean foldsChildren = params.bool("folds_children").orElse(false);
         JobSearch search = QueueAdmin.of(queue).stories().search(PageScope.read(params));
         List<Json> rows = new ArrayList<>();
-        int skipped = 0;
-        boolean isFull = false;
-        while (!isFull && search.hasNext()) {
-            JobDetails job = search.next();
-            if (foldsChildren && job.parent().isPresent()) {
-                skipped++;
-            } else {
-                rows.add(row(job));
-            }
-            isFull = rows.size() == PAGE_JOBS || skipped == MAX_SKIPPED;
+        while (rows.size() < PAGE_JOBS && search.hasNext()) {
+            rows.add(row(search.next()));
         }
         JsonMap page = Json.object().with("jobs", Json.array(rows)).withOptional("loss", search.loss());
-        return isFull ? page.with("next", search.cursor()) : page;
+        return rows.size() == PAGE_JOBS ? page.with("next", search.cursor()) : page;
     }
 
     /** Returns a job without its steps and signals, with only a line of its last error, and with the children that most need attention. */

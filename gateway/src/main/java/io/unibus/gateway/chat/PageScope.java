@@ -7,7 +7,10 @@ import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JsonViews;
 import java.util.List;
 
-/** Reads the filters of the page: those of {@code jobs.search}, and {@code id_or_key}, {@code group}, {@code failure} and {@code trouble}. */
+/**
+ * Reads the filters of the page: those of {@code jobs.search}, and {@code id_or_key}, {@code group}, {@code failure}, {@code trouble} and
+ * {@code folds_children}.
+ */
 final class PageScope {
     private PageScope() {}
 
@@ -17,7 +20,8 @@ final class PageScope {
                 params.text("id_or_key"),
                 params.text("group"),
                 params.text("failure"),
-                params.text("trouble").map(word -> constant(List.of(JobScope.Trouble.values()), "trouble", word)));
+                params.text("trouble").map(word -> constant(List.of(JobScope.Trouble.values()), "trouble", word)),
+                !params.bool("folds_children").orElse(false));
     }
 
     static <T extends Enum<T>> T constant(List<T> constants, String field, String word) {

@@ -1,14 +1,17 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.client.BusRoom;
 import io.unibus.client.job.JobQuery;
 import io.unibus.client.job.JobSearch;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.session.PausedSearches;
 import io.unibus.gateway.view.JobViews;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The method that searches the jobs of a queue, one page at a time. */
 public final class SearchPager {
@@ -21,7 +24,12 @@ public final class SearchPager {
     static void page(OpenRequest request, JsonMap params) {
         JobQuery query = queryOf(params);
         int limit = Params.count(params, "limit", MAX_JOBS).orElse(DEFAULT_JOBS);
-        JobSearch search = request.room(params).jobs().search(query);
+        BusRoom room = request.room(params);
+        JsonMap conditions = params.without("after").without("limit").with("room", room.id().value());
+        PausedSearches paused = request.gateway().searches();
+        Optional<String> after = params.text("after").filter(cursor -> !cursor.isEmpty());
+        JobSearch search = after.flatMap(cursor -> paused.take(conditions, cursor))
+                .orElseGet(() -> room.jobs().search(query));
         List<Json> jobs = new ArrayList<>();
         long bytes = 0;
         boolean isFull = false;
@@ -32,7 +40,11 @@ public final class SearchPager {
             isFull = jobs.size() == limit || bytes >= ListPage.BYTES;
         }
         JsonMap page = Json.object().with("jobs", Json.array(jobs)).withOptional("loss", search.loss());
-        request.succeed(isFull ? page.with("next", search.cursor()) : page);
+        JsonMap answer = isFull ? page.with("next", search.cursor()) : page;
+        if (isFull && after.isPresent()) { // most searches end with their first page
+            paused.keep(conditions, search);
+        }
+        request.succeed(answer);
     }
 
     /** Reads the conditions of a search. */

@@ -35,6 +35,7 @@ public record GatewayContext(
         RunningWork calls,
         UnstoredJobs unstored,
         SavedPositions savedPositions,
+        PausedSearches searches,
         AtomicBoolean isClosed) {
     /** The number of writes that can wait for the node at once, and so share a frame. */
     private static final int WRITERS = 64;
@@ -58,6 +59,7 @@ public record GatewayContext(
                 new RunningWork(),
                 new UnstoredJobs(),
                 new SavedPositions(),
+                new PausedSearches(System::nanoTime),
                 new AtomicBoolean());
     }
 
@@ -80,6 +82,7 @@ public record GatewayContext(
                 calls,
                 unstored,
                 savedPositions,
+                searches,
                 isClosed);
     }
 }

@@ -373,6 +373,24 @@ class HttpGatewayIT {
     }
 
     @Test
+    void pagesOfASearchHaveEachJobOnceAndCanBeRepeated() throws IOException {
+        bob.ok("POST /rooms", "{\"subject\":\"paged\",\"queue\":true}");
+        for (int i = 0; i < 4; i++) {
+            bob.ok("POST /rooms/paged/jobs?service=mail");
+        }
+        String search = "GET /rooms/paged/job-search";
+        String after = "";
+        for (Json job : bob.ok(search).array("jobs")) {
+            JsonMap page = bob.ok(search + "?limit=1" + after);
+
+            assertThat(page.array("jobs")).containsExactly(job);
+            assertThat(bob.ok(search + "?limit=1" + after)).isEqualTo(page);
+            after = "&after=" + page.requiredText("next");
+        }
+        assertThat(bob.ok(search + "?limit=1" + after).array("jobs")).isEmpty();
+    }
+
+    @Test
     void jobsAreLabelledFoundAndPausedOverHttp() throws IOException {
         bob.ok("POST /rooms", "{\"subject\":\"shop\",\"queue\":true}");
         String submit = "POST /rooms/shop/jobs?service=mail&tenant=acme&tag=order=4711&tag=to:a,b=c&group=g";

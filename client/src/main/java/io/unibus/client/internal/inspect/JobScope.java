@@ -16,7 +16,8 @@ public record JobScope(
         Optional<String> idOrKey,
         Optional<String> group,
         Optional<String> failure,
-        Optional<Trouble> trouble) {
+        Optional<Trouble> trouble,
+        boolean wantsChildren) {
     private static final Pattern ID_FORM = Pattern.compile("[0-9a-f]{6,32}");
 
     /** The troubles of a job that its phase does not show. */
@@ -28,7 +29,7 @@ public record JobScope(
     }
 
     public static JobScope of(JobQuery query) {
-        return new JobScope(query, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+        return new JobScope(query, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), true);
     }
 
     /** Returns a text in lower case, if it is an id or enough of its beginning. */

@@ -98,6 +98,10 @@ public final class BinaryInput {
         return Endpoint.ofPublicKey(raw(KEY_BYTES));
     }
 
+    public void skipEndpoint() {
+        raw(KEY_BYTES);
+    }
+
     /** Reads a count, and runs a reader that often. */
     public void repeat(Runnable reader) {
         for (int left = count(); left > 0; left--) {

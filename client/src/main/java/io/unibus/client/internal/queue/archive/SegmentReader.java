@@ -11,6 +11,7 @@ import io.unibus.protocol.internal.file.FileReservation;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -67,8 +68,17 @@ public final class SegmentReader {
 
     /** Returns the jobs of a block that may fit, in the order in which they have left the ledger. */
     public Optional<List<LedgerJob>> jobsIn(JobBlock block, BlockFilter clues) {
+        return decode(block, entry -> clues.fit(entry.id()));
+    }
+
+    /** Returns those of these jobs that have no parent, and does not decode the others. */
+    public Optional<List<LedgerJob>> rootsIn(JobBlock block, BlockFilter clues) {
+        return decode(block, entry -> clues.fit(entry.id()) && !LeftJobCodec.isChild(entry.job()));
+    }
+
+    private Optional<List<LedgerJob>> decode(JobBlock block, Predicate<BlockEntry> isWanted) {
         return unlessLost(() -> entriesOf(block)
-                .filter(entry -> clues.fit(entry.id()))
+                .filter(isWanted)
                 .map(entry -> LeftJobCodec.decode(entry.id(), entry.job()))
                 .toList());
     }

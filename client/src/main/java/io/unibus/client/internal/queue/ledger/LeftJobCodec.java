@@ -74,6 +74,21 @@ public final class LeftJobCodec {
                 .optional(child.result(), result -> write(out, result));
     }
 
+    /**
+     * Returns whether the bytes are those of a child, for which it reads only their beginning.
+     *
+     * @throws MalformedException when that is not the beginning of a job
+     */
+    public static boolean isChild(byte[] bytes) {
+        BinaryInput in = new BinaryInput(ByteBuffer.wrap(bytes));
+        in.skipEndpoint();
+        JobTerms.read(in.text(), in);
+        reference(in);
+        in.text();
+        in.time();
+        return in.flag();
+    }
+
     /** @throws MalformedException when the bytes are no such job, which a member may have made up */
     public static LedgerJob decode(BinaryId id, byte[] bytes) {
         BinaryInput in = new BinaryInput(ByteBuffer.wrap(bytes));

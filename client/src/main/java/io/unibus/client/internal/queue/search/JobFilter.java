@@ -70,6 +70,10 @@ public final class JobFilter {
                 .toList();
     }
 
+    boolean wantsChildren() {
+        return scope.wantsChildren();
+    }
+
     boolean wantsEnded() {
         return !endsOf(query).isEmpty();
     }
@@ -86,6 +90,7 @@ public final class JobFilter {
         long time = JobPlace.timeOf(job);
         return time >= earliest
                 && time <= latest
+                && (scope.wantsChildren() || job.origin().isEmpty())
                 && query.service().map(terms.service()::equals).orElse(true)
                 && query.key().map(key -> key.equals(terms.givenKey())).orElse(true)
                 && query.tenant().map(terms.team().tenant()::equals).orElse(true)

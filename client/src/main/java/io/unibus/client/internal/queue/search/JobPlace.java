@@ -3,7 +3,6 @@ package io.unibus.client.internal.queue.search;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.protocol.MalformedException;
-import java.util.Comparator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -14,11 +13,6 @@ import java.util.regex.Pattern;
  */
 record JobPlace(long time, long position, BinaryId id) implements Comparable<JobPlace> {
     private static final Pattern FORM = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})-([0-9a-f]{32})");
-
-    private static final Comparator<JobPlace> OLDEST_FIRST = Comparator.comparingLong(JobPlace::time)
-            .thenComparingLong(JobPlace::position)
-            .thenComparingLong(place -> place.id().high())
-            .thenComparingLong(place -> place.id().low());
 
     static JobPlace of(LedgerJob job) {
         return new JobPlace(timeOf(job), job.source().record().position(), job.id());
@@ -43,6 +37,9 @@ record JobPlace(long time, long position, BinaryId id) implements Comparable<Job
 
     @Override
     public int compareTo(JobPlace other) {
-        return OLDEST_FIRST.compare(other, this);
+        int order = Long.compare(other.time, time);
+        order = order != 0 ? order : Long.compare(other.position, position);
+        order = order != 0 ? order : Long.compare(other.id.high(), id.high());
+        return order != 0 ? order : Long.compare(other.id.low(), id.low());
     }
 }

@@ -11,16 +11,15 @@ import io.unibus.client.internal.queue.record.ArchiveFile;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobSearch;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * One search. It merges the ledger, the log and the archive by the times of their jobs, and opens a file or a block only when that may
@@ -38,8 +37,15 @@ public final class QueueScan implements JobSearch {
         Optional<Instant> lostUntil();
     }
 
-    /** A file, or one of its blocks, whose jobs have ended no later than a time. */
-    private record Unread(long lastEnd, ArchiveFile file, Optional<JobBlock> block) {}
+    /** A file, one of its blocks or a block of the log, whose jobs have ended no later than a time. */
+    private record Unread(long lastEnd, Optional<ArchiveFile> file, Optional<JobBlock> block) {}
+
+    private record Candidate(JobPlace place, LedgerJob job) implements Comparable<Candidate> {
+        @Override
+        public int compareTo(Candidate other) {
+            return place.compareTo(other.place);
+        }
+    }
 
     private record Match(JobPlace place, JobDetails details) {}
 
@@ -47,12 +53,14 @@ public final class QueueScan implements JobSearch {
     private final SegmentReader segments;
     private final JobFilter filter;
     private final JobViews views;
-    private final NavigableMap<JobPlace, LedgerJob> found = new TreeMap<>();
     private final PriorityQueue<Unread> unread =
             new PriorityQueue<>(Comparator.comparingLong(Unread::lastEnd).reversed());
 
     /** The matches that the ledger had. One that ends while the log is read must not come twice. */
     private final Set<BinaryId> ofLedger = new HashSet<>();
+
+    /** A heap, since each page of a program is a search of its own, and must not sort all later jobs. It may have a job twice. */
+    private PriorityQueue<Candidate> found = new PriorityQueue<>();
 
     private boolean hasBegun;
     private boolean isAtEnd;
@@ -76,81 +84,91 @@ public final class QueueScan implements JobSearch {
                 begin();
             } else if (!unread.isEmpty()
                     && (found.isEmpty()
-                            || unread.element().lastEnd() >= found.firstKey().time())) {
+                            || unread.element().lastEnd()
+                                    >= found.element().place().time())) {
                 read(unread.element());
             } else if (found.isEmpty()) {
                 isAtEnd = true;
             } else {
-                next = show(found.pollFirstEntry());
+                next = show(found.remove());
             }
         }
         return next.isPresent();
     }
 
     private void begin() {
-        found.clear();
+        List<Candidate> first = new ArrayList<>();
         unread.clear();
         ofLedger.clear();
         EndedJobs.Places places = log.atEnd(state -> {
-            state.jobs().stream().filter(this::add).forEach(job -> ofLedger.add(job.id()));
+            addWanted(state.jobs(), first);
+            first.forEach(one -> ofLedger.add(one.job().id()));
             return log.ended().places(filter::matches);
         });
         if (filter.wantsEnded()) {
             lostUntil = views.lostUntil();
-            places.recent().forEach(this::add);
+            addWanted(places.recent(), first);
             places.log().anyMatch(places.logAfter(), places.logThrough(), part -> {
                 hasMetDamage |= !part.isWhole();
-                part.blocks().stream().filter(filter.clues::fit).forEach(this::addAll);
+                addUnread(Optional.empty(), part.blocks());
                 return false;
             });
             places.files().stream()
                     .filter(filter.clues::fit)
-                    .forEach(file -> unread.add(new Unread(file.lastEnd(), file, Optional.empty())));
+                    .forEach(file -> unread.add(new Unread(file.lastEnd(), Optional.of(file), Optional.empty())));
         }
+        found = new PriorityQueue<>(first);
         hasBegun = true;
     }
 
-    private boolean add(LedgerJob job) {
-        JobPlace place = JobPlace.of(job);
-        boolean isWanted = last.map(before -> place.compareTo(before) > 0).orElse(true)
-                && !ofLedger.contains(job.id())
-                && filter.matches(job)
-                && views.isShown(job);
-        if (isWanted) {
-            found.put(place, job);
+    private void addWanted(Collection<LedgerJob> jobs, Collection<Candidate> candidates) {
+        for (LedgerJob job : jobs) {
+            JobPlace place = JobPlace.of(job);
+            if (isAhead(place) && filter.matches(job) && !ofLedger.contains(job.id()) && views.isShown(job)) {
+                candidates.add(new Candidate(place, job));
+            }
         }
-        return isWanted;
+    }
+
+    private boolean isAhead(JobPlace place) {
+        return last.isEmpty() || place.compareTo(last.get()) > 0;
+    }
+
+    private void addUnread(Optional<ArchiveFile> file, List<JobBlock> blocks) {
+        blocks.stream()
+                .filter(filter.clues::fit)
+                .forEach(block -> unread.add(new Unread(block.lastEnd(), file, Optional.of(block))));
     }
 
     /** Returns false if the block is lost. */
     private boolean addAll(JobBlock block) {
-        Optional<List<LedgerJob>> jobs = segments.jobsIn(block, filter.clues);
-        jobs.ifPresent(all -> all.forEach(this::add));
+        Optional<List<LedgerJob>> jobs =
+                filter.wantsChildren() ? segments.jobsIn(block, filter.clues) : segments.rootsIn(block, filter.clues);
+        jobs.ifPresent(all -> addWanted(all, found));
         return jobs.isPresent();
     }
 
     /** Changes nothing before the node has answered, so that a failed call can be repeated. */
     private void read(Unread first) {
         Optional<List<JobBlock>> blocks = first.block().isEmpty()
-                ? segments.blocksOf(first.file())
+                ? first.file().flatMap(segments::blocksOf)
                 : first.block().filter(this::addAll).map(read -> List.of());
-        if (blocks.isEmpty()) {
+        if (blocks.isEmpty() && first.file().isPresent()) {
             // A file that is no longer listed was absorbed by another while the program held this search.
-            hasBegun = log.atEnd(state -> state.archive().files().anyMatch(first.file()::equals));
+            hasBegun = log.atEnd(
+                    state -> state.archive().files().anyMatch(first.file().get()::equals));
             hasMetDamage |= hasBegun;
         }
         unread.remove();
-        blocks.orElse(List.of()).stream()
-                .filter(filter.clues::fit)
-                .forEach(block -> unread.add(new Unread(block.lastEnd(), first.file(), Optional.of(block))));
+        addUnread(first.file(), blocks.orElse(List.of()));
     }
 
-    /** Tests the job again, since one of the ledger may have changed. */
-    private Optional<Match> show(Map.Entry<JobPlace, LedgerJob> job) {
+    /** Tests the job again, since it may have come already, and one of the ledger may have changed. */
+    private Optional<Match> show(Candidate candidate) {
         synchronized (log.live()) {
-            return Optional.of(job.getValue())
-                    .filter(views::isShown)
-                    .map(shown -> new Match(job.getKey(), views.detailsOf(shown)));
+            return isAhead(candidate.place()) && views.isShown(candidate.job())
+                    ? Optional.of(new Match(candidate.place(), views.detailsOf(candidate.job())))
+                    : Optional.empty();
         }
     }
 
