@@ -3,6 +3,7 @@ package io.unibus.gateway;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.internal.relay.LightThreads;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.operation.Operations;
 import io.unibus.gateway.session.ClientEvents;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,13 +43,9 @@ public final class Gateway implements AutoCloseable {
     private final GatewayContext context;
 
     /** Its threads end by themselves, so that a task that comes after the end still frees what it holds. */
-    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE_THREAD_LIFE.toSeconds(),
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            DaemonThreads.named("gateway-worker"));
+    private final ThreadPoolExecutor threads = poolOf(DaemonThreads.named("gateway-worker"));
+
+    private final ThreadPoolExecutor lightThreads = poolOf(LightThreads.named("gateway-write", DaemonThreads::named));
 
     private final Set<GatewaySession> sessions = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<UnibusClient> client = new CompletableFuture<>();
@@ -57,7 +55,13 @@ public final class Gateway implements AutoCloseable {
     private final Object closeLock = new Object();
 
     private Gateway(String version) {
-        this.context = new GatewayContext(version, this::client, threads, new LimitedExecutor(threads, WORKERS));
+        this.context = 
+                new GatewayContext(version, this::client, threads, lightThreads, new LimitedExecutor(threads, WORKERS));
+    }
+
+    private static ThreadPoolExecutor poolOf(ThreadFactory factory) {
+        return new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, IDLE_THREAD_LIFE.toSeconds(), TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     }
 
     /**
@@ -203,6 +207,7 @@ public final class Gateway implements AutoCloseable {
             }
             sessions.forEach(GatewaySession::close);
             threads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+            lightThreads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -139,7 +139,7 @@ public final class Operations {
 
     /** Gives a method a thread of its own, since each handler may wait in it through a whole outage. */
     private static Map.Entry<String, Operation> step(String name, BiConsumer<OpenRequest, JsonMap> code) {
-        return entry(name, Kind.WAITING, Place.OWN_THREAD, code);
+        return entry(name, Kind.WAITING, Place.STEP, code);
     }
 
     private static Map.Entry<String, Operation> entry(

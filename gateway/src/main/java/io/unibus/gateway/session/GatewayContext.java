@@ -15,6 +15,7 @@ import java.util.function.Supplier;
  *
  * @param client returns the client once it is connected, or throws why it is not, or no longer
  * @param threads runs tasks that may wait for long, and makes as many threads as it needs
+ * @param lightThreads does the same for tasks that mostly wait for a write to a queue
  * @param workers runs short tasks
  * @param writers runs submissions and changes of values
  */
@@ -22,6 +23,7 @@ public record GatewayContext(
         String version,
         Supplier<UnibusClient> client,
         Executor threads,
+        Executor lightThreads,
         Executor workers,
         Executor writers,
         KeyedExecutor queues,
@@ -41,13 +43,14 @@ public record GatewayContext(
     private static final int WRITERS = 64;
 
     /** Creates the state of a gateway without requests. */
-    public GatewayContext(String version, Supplier<UnibusClient> client, Executor threads, Executor workers) {
+    public GatewayContext(String version, Supplier<UnibusClient> client, Executor threads, Executor lightThreads, Executor workers) {
         this(
                 version,
                 client,
                 threads,
+                lightThreads,
                 workers,
-                new LimitedExecutor(threads, WRITERS),
+                new LimitedExecutor(lightThreads, WRITERS),
                 new KeyedExecutor(threads),
                 new GatewayLimits(),
                 new ProgramState(),
@@ -69,8 +72,9 @@ public record GatewayContext(
                 version,
                 client,
                 threads,
+                lightThreads,
                 ownWorkers,
-                new LimitedExecutor(threads, WRITERS),
+                new LimitedExecutor(lightThreads, WRITERS),
                 new KeyedExecutor(threads),
                 limits.forProgram(),
                 new ProgramState(),

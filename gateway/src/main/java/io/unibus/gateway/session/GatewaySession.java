@@ -135,6 +135,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             case WORKER, STAGES -> gateway.workers();
             case WRITER -> gateway.writers();
             case OWN_THREAD, FOLLOWS -> gateway.threads();
+            case STEP -> gateway.lightThreads();
             case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
             case CALLS -> gateway.queues().forKey(new QueueKey(this, "calls", params.requiredText("room")));
             case RESULTS ->

@@ -40,6 +40,8 @@ public record Operation(
         /** Among the writes, which hold up no other request while they wait for the node. */
         WRITER,
         OWN_THREAD,
+        /** On its own light thread, since each of many running jobs may wait in it. */
+        STEP,
         /** On its own thread, and counted apart, since it follows a job or values for as long as the program likes. */
         FOLLOWS,
         /** Like a short task, and counted apart, since one request may need thousands of staged files. */

@@ -18,6 +18,7 @@ final class ManualSession {
                         throw GatewayException.closed();
                     },
                     tasks::add,
+                    tasks::add,
                     tasks::add),
             outlet,
             method -> new Operation(

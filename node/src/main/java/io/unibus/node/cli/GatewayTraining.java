@@ -18,7 +18,7 @@ final class GatewayTraining {
     private static final int CALLS = 50;
     private static final int PARKED_JOBS = 10;
     private static final int LONE_JOBS = 300;
-    private static final int BATCHES = 20;
+    private static final int BATCHES = 50;
     private static final int IN_FLIGHT = 10;
     private static final int STEPS = 3;
     private static final String KIBIBYTE = "text".repeat(256);
@@ -52,7 +52,8 @@ final class GatewayTraining {
             ask(IN_FLIGHT, "request", "'room':'calls','service':'narrow','text':'text','wait':true");
         }
         ask(1, "files.put", "'room':'kept','name':'text','text':'text'");
-        ask(1, "rooms.create", "'subject':'jobs','queue':true");
+        // So small a queue also gets checkpoints and an archive.
+        ask(1, "rooms.create", "'subject':'jobs','queue':true,'history':{'max_bytes':8388608}");
         ask(
                 1,
                 "work",
