@@ -1,6 +1,8 @@
 """Submits and runs the same handler as a task and under work. Its arguments are the queue, and async or plain for the kind of function.
 
-task JOBS, work JOBS   runs that many jobs in this way, and answers the results a second
+work JOBS  runs that many jobs under work, and answers the results a second
+task JOBS  does the same with the task
+app JOBS   also submits them through the app
 """
 
 import asyncio
@@ -10,6 +12,7 @@ import time
 from collections.abc import Awaitable, Callable, Iterator
 
 import unibus
+import unibus.sync
 
 SLOTS = 16
 TEXT = "x" * 1024
@@ -26,20 +29,23 @@ async def async_length(number: int, text: str) -> int:
     return length(number, text)
 
 
-async def handle(job: unibus.IncomingJob) -> object:
-    arguments = job.json()
-    return unibus.json_content(length(**arguments) if kind == "async" else await asyncio.to_thread(length, **arguments))
+async def handle(job: unibus.IncomingJob) -> unibus.Content:
+    return unibus.json_content(await async_length(**job.json()))
+
+
+def handle_in_thread(job: unibus.sync.IncomingJob) -> unibus.Content:
+    return unibus.json_content(length(**job.json()))
 
 
 task = app.task(name="task")(async_length) if kind == "async" else app.task(name="task")(length)
 
 
-async def run_task(number: int) -> object:
+async def submit_task(number: int) -> object:
     return await (await task.asubmit(number=number, text=TEXT)).result()
 
 
-async def run_job(queue: unibus.Room, number: int) -> object:
-    return (await (await queue.submit("work", json={"number": number, "text": TEXT})).result()).json()
+async def submit_job(queue: unibus.Room, service: str, number: int) -> object:
+    return (await (await queue.submit(service, json={"number": number, "text": TEXT})).result()).json()
 
 
 async def repeat(action: Callable[[int], Awaitable[object]], numbers: Iterator[int]) -> None:
@@ -60,8 +66,9 @@ async def answer_lines(ways: dict[str, Callable[[int], Awaitable[object]]]) -> N
 async def main() -> None:
     worker = asyncio.create_task(app.arun(concurrency=SLOTS))
     async with unibus.connect() as working, unibus.connect() as submitting:  # an app has these two connections too
-        await (await working.room(queue_name)).work("work", handle, concurrency=SLOTS)
-        await answer_lines({"task": run_task, "work": functools.partial(run_job, await submitting.room(queue_name))})
+        await (await working.room(queue_name)).work("work", handle if kind == "async" else unibus.in_thread(handle_in_thread))
+        submit = functools.partial(submit_job, await submitting.room(queue_name))
+        await answer_lines({"work": functools.partial(submit, "work"), "task": functools.partial(submit, "task"), "app": submit_task})
     worker.cancel()
 
 

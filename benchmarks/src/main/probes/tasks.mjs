@@ -27,10 +27,14 @@ async function perSecond(jobs, run) {
   return (1000 * jobs) / (await millisOf(() => sideBySide(2 * SLOTS, repeat)));
 }
 
+/** @type {(service: string) => (number: number) => Promise<number>} */
+const submitterOf = (service) => async (number) => (await (await queue.submit(service, json({ number, text }))).result()).json();
+
 await answerCommands(
   {
-    task: (jobs) => perSecond(jobs, async (number) => (await task.submit({ number, text })).result()),
-    work: (jobs) => perSecond(jobs, async (number) => (await (await queue.submit('work', json({ number, text }))).result()).json()),
+    work: (jobs) => perSecond(jobs, submitterOf('work')),
+    task: (jobs) => perSecond(jobs, submitterOf('task')),
+    app: (jobs) => perSecond(jobs, async (number) => (await task.submit({ number, text })).result()),
   },
   () => {
     stop.abort();

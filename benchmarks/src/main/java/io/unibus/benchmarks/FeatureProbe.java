@@ -95,8 +95,7 @@ public final class FeatureProbe {
         return switch (command) {
             case "plain" -> areNumbers(resultsOf(jobs.submitAll(listOf(size, FeatureProbe::plain))));
             case "tenants" ->
-                areNumbers(resultsOf(
-                        jobs.submitAll(listOf(size, number -> plain(0).tenant(String.valueOf(number))))));
+                areNumbers(resultsOf(jobs.submitAll(listOf(size, number -> plain(0).tenant(String.valueOf(number))))));
             case "debounce" -> debounce(size).equals(listOf(size, number -> String.valueOf(size - 1)));
             case "steps", "tries", "children" -> resultOf(command, size).equals(String.valueOf(size));
             case "undo" -> undoes(size);

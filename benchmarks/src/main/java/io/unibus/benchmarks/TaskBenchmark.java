@@ -3,7 +3,7 @@ package io.unibus.benchmarks;
 import static io.unibus.benchmarks.ReleasePair.inTurns;
 
 import java.io.IOException;
-import java.util.function.ToDoubleFunction;
+import java.util.List;
 
 /** Measures tasks in turns with the same handlers under {@code work}. One program submits the jobs, runs them and reads their results. */
 final class TaskBenchmark {
@@ -32,19 +32,22 @@ final class TaskBenchmark {
         int jobs = run.options().cost().jobs() / 8;
         try (ProcessGroup group = new ProcessGroup()) {
             LineProcess probe = group.startReady(command);
-            probe.ask("task " + 2 * jobs);
-            probe.ask("work " + 2 * jobs);
+            for (String way : List.of("task", "work", "app")) {
+                probe.ask(way + " " + 2 * jobs);
+            }
             run.eachRound(language, round -> {
                 ReleasePair<Cost> costs =
                         inTurns(round, () -> costOf(probe, "task", jobs), () -> costOf(probe, "work", jobs));
-                report(language + ": jobs", MeasureUnit.PER_SECOND, costs, Cost::perSecond);
-                report(language + ": the program's processor time", MeasureUnit.MICROS, costs, Cost::micros);
+                report(language, costs.own(), costs.old());
+                report(language + ", submitted by the app", costOf(probe, "app", jobs), costs.old());
             });
         }
     }
 
-    private void report(String what, MeasureUnit unit, ReleasePair<Cost> costs, ToDoubleFunction<Cost> figure) {
-        run.report().compare(what, unit, figure.applyAsDouble(costs.own()), "work", figure.applyAsDouble(costs.old()));
+    private void report(String what, Cost task, Cost work) {
+        BenchmarkReport report = run.report();
+        report.compare(what + ": jobs", MeasureUnit.PER_SECOND, task.perSecond(), "work", work.perSecond());
+        report.compare(what + ": the program's time", MeasureUnit.MICROS, task.micros(), "work", work.micros());
     }
 
     private static Cost costOf(LineProcess probe, String way, int jobs) throws IOException, InterruptedException {

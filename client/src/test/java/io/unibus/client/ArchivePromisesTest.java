@@ -133,7 +133,9 @@ final class ArchivePromisesTest {
     void searchWithoutChildrenFindsTheirParentsInLogAndArchive() {
         world.alice.in(scene.room).upgrade();
         scene.jobs(world.bob).work("child", run -> {});
-        scene.work(world.bob, run -> run.join(List.of(run.spawn("pay", JobRequest.to("child").tag("n", "1")))));
+        scene.work(
+                world.bob,
+                run -> run.join(List.of(run.spawn("pay", JobRequest.to("child").tag("n", "1")))));
         String archived = finish(JOB.tenant("acme").key("first"));
         scene.trim();
         String recent = finish(JOB);

@@ -55,13 +55,18 @@ public final class Gateway implements AutoCloseable {
     private final Object closeLock = new Object();
 
     private Gateway(String version) {
-        this.context = 
+        this.context =
                 new GatewayContext(version, this::client, threads, lightThreads, new LimitedExecutor(threads, WORKERS));
     }
 
     private static ThreadPoolExecutor poolOf(ThreadFactory factory) {
         return new ThreadPoolExecutor(
-                0, Integer.MAX_VALUE, IDLE_THREAD_LIFE.toSeconds(), TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+                0,
+                Integer.MAX_VALUE,
+                IDLE_THREAD_LIFE.toSeconds(),
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                factory);
     }
 
     /**

@@ -25,7 +25,8 @@ public final class SearchPager {
         JobQuery query = queryOf(params);
         int limit = Params.count(params, "limit", MAX_JOBS).orElse(DEFAULT_JOBS);
         BusRoom room = request.room(params);
-        JsonMap conditions = params.without("after").without("limit").with("room", room.id().value());
+        JsonMap conditions =
+                params.without("after").without("limit").with("room", room.id().value());
         PausedSearches paused = request.gateway().searches();
         Optional<String> after = params.text("after").filter(cursor -> !cursor.isEmpty());
         JobSearch search = after.flatMap(cursor -> paused.take(conditions, cursor))

@@ -43,7 +43,8 @@ public record GatewayContext(
     private static final int WRITERS = 64;
 
     /** Creates the state of a gateway without requests. */
-    public GatewayContext(String version, Supplier<UnibusClient> client, Executor threads, Executor lightThreads, Executor workers) {
+    public GatewayContext(
+            String version, Supplier<UnibusClient> client, Executor threads, Executor lightThreads, Executor workers) {
         this(
                 version,
                 client,
