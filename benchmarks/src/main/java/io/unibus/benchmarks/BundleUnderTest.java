@@ -79,6 +79,17 @@ record BundleUnderTest(BenchmarkRun run, Path tree, NodeUnderTest node, BusAdmin
         return room.value();
     }
 
+    /** Lets the command of the last release create a queue of both users on this node. Such a queue has no archive. */
+    void newQueueOf(BundleUnderTest release, String subject) throws IOException, InterruptedException {
+        String size = String.valueOf(JobSetup.LIMITS.maxBytes());
+        for (String[] words :
+                List.of(new String[] {"room", "create", subject, "--flows", "--history-bytes", size}, new String[] {
+                    "room", "invite", subject, worker.identity().endpoint().toString()
+                })) {
+            ChildProcess.secondsOf(release.unibus(owner(), words).redirectOutput(ProcessBuilder.Redirect.DISCARD));
+        }
+    }
+
     void deleteRoom(String room) {
         admin.control(owner().identity()).deleteRoom(new RoomId(room));
     }

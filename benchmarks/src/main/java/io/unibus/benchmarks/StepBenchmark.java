@@ -100,17 +100,25 @@ final class StepBenchmark {
     }
 
     private void measureNewCrews() throws Exception {
-        String what = "steps, 64 jobs in flight, ";
         run.eachRound("steps of new programs", round -> {
-            ReleasePair<FirstRates> rates = inTurns(round, () -> firstRates(own), () -> firstRates(old));
-            rates.report(run, what + "in the first 10 s", MeasureUnit.PER_SECOND, FirstRates::first);
-            rates.report(run, what + "after 20 s", MeasureUnit.PER_SECOND, FirstRates::later);
+            ReleasePair<FirstRates> rates = inTurns(
+                    round,
+                    () -> firstRates(own, own.newRoom(JobSetup.QUEUE)),
+                    () -> firstRates(old, old.newRoom(JobSetup.QUEUE)));
+            reportRates("", rates);
+            own.newQueueOf(old, "unarchived" + round);
+            reportRates(", without the archive", new ReleasePair<>(firstRates(own, "unarchived" + round), rates.old()));
         });
     }
 
-    private FirstRates firstRates(BundleUnderTest bundle) throws IOException, InterruptedException {
+    private void reportRates(String how, ReleasePair<FirstRates> rates) {
+        rates.report(run, "steps in the first 10 s" + how, MeasureUnit.PER_SECOND, FirstRates::first);
+        rates.report(run, "steps after 20 s" + how, MeasureUnit.PER_SECOND, FirstRates::later);
+    }
+
+    private FirstRates firstRates(BundleUnderTest bundle, String queue) throws IOException, InterruptedException {
         try (ProcessGroup group = new ProcessGroup()) {
-            StepCrew crew = StepCrew.startBundle(group, bundle);
+            StepCrew crew = StepCrew.startIn(queue, group, bundle, bundle.probe(bundle.worker()));
             double first = crew.stepsPerSecond(load.firstMillis());
             crew.stepsPerSecond(load.firstMillis());
             return new FirstRates(first, crew.stepsPerSecond(load.firstMillis() / 2));

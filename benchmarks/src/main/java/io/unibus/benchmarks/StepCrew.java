@@ -41,6 +41,11 @@ final class StepCrew {
             throws IOException, InterruptedException {
         String queue = bundle.newRoom(JobSetup.QUEUE);
         group.onClose(() -> bundle.deleteRoom(queue));
+        return startIn(queue, group, bundle, probe);
+    }
+
+    static StepCrew startIn(String queue, ProcessGroup group, BundleUnderTest bundle, ProcessBuilder probe)
+            throws IOException, InterruptedException {
         ProcessBuilder client = bundle.script(bundle.owner(), "steps-unibus.mjs", queue);
         List<String> worker = new ArrayList<>(client.command());
         worker.add("worker");

@@ -3,7 +3,6 @@ package io.unibus.gateway;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
-import io.unibus.client.internal.relay.LightThreads;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.operation.Operations;
 import io.unibus.gateway.session.ClientEvents;
@@ -12,6 +11,7 @@ import io.unibus.gateway.session.GatewaySession;
 import io.unibus.gateway.session.Operation;
 import io.unibus.gateway.session.Outlet;
 import io.unibus.gateway.thread.DaemonThreads;
+import io.unibus.gateway.thread.LightThreads;
 import io.unibus.gateway.thread.LimitedExecutor;
 import io.unibus.gateway.view.GatewayException;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public final class Gateway implements AutoCloseable {
     /** Its threads end by themselves, so that a task that comes after the end still frees what it holds. */
     private final ThreadPoolExecutor threads = poolOf(DaemonThreads.named("gateway-worker"));
 
-    private final ThreadPoolExecutor lightThreads = poolOf(LightThreads.named("gateway-write", DaemonThreads::named));
+    private final ThreadPoolExecutor lightThreads = poolOf(LightThreads.named("gateway-write"));
 
     private final Set<GatewaySession> sessions = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<UnibusClient> client = new CompletableFuture<>();

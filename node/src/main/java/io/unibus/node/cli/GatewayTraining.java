@@ -11,13 +11,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Sends a gateway what the libraries send. Each later gateway compiles early the methods that run a few hundred times here, as those of
+ * Sends a gateway what the libraries send. Each later gateway compiles early the methods that run 800 times here, as those of
  * jobs and steps do. The other operations run only to load their classes.
  */
 final class GatewayTraining {
     private static final int CALLS = 50;
     private static final int PARKED_JOBS = 10;
-    private static final int LONE_JOBS = 300;
+    private static final int LONE_JOBS = 900;
     private static final int BATCHES = 50;
     private static final int IN_FLIGHT = 10;
     private static final int STEPS = 3;

@@ -26,8 +26,8 @@ final class ClientLayersTest {
     /** The packages below {@code internal}. Each may use only those before it. */
     private static final List<String> LAYERS = List.of(
             "host",
-            "relay",
             "runtime",
+            "relay",
             "codec.binary",
             "queue.record",
             "inspect",

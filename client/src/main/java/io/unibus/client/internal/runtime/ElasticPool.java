@@ -25,15 +25,11 @@ public final class ElasticPool implements Executor {
     private final AtomicBoolean watched = new AtomicBoolean();
 
     ElasticPool(String name, int usual, int most, ScheduledThreadPoolExecutor timer) {
-        this(named(name), usual, most, timer);
-    }
-
-    ElasticPool(ThreadFactory factory, int usual, int most, ScheduledThreadPoolExecutor timer) {
         this.usual = usual;
         this.most = most;
         this.timer = timer;
         this.threads = new ThreadPoolExecutor(
-                1, usual, IDLE_SECONDS, TimeUnit.SECONDS, waiting, factory, (task, pool) -> queue(task));
+                1, usual, IDLE_SECONDS, TimeUnit.SECONDS, waiting, named(name), (task, pool) -> queue(task));
     }
 
     /** Returns a factory of daemon threads that are numbered under a name. */

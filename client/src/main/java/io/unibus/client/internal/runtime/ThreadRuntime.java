@@ -1,7 +1,6 @@
 package io.unibus.client.internal.runtime;
 
 import io.unibus.client.ClientClosedException;
-import io.unibus.client.internal.relay.LightThreads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -44,8 +43,7 @@ public final class ThreadRuntime implements ClientRuntime {
         pools.put(Work.HANDLERS, new ElasticPool("unibus-room", HANDLER_THREADS, MAX_BLOCKED_HANDLERS, timer));
         pools.put(Work.REQUESTS, new ElasticPool("unibus-request", REQUEST_THREADS, REQUEST_THREADS, timer));
         pools.put(Work.CONNECTION, new ElasticPool("unibus-connection", 1, 1, timer));
-        ElasticPool callThreads = new ElasticPool(
-                LightThreads.named("unibus-call", ElasticPool::named), CALL_THREADS, CALL_THREADS, timer);
+        ElasticPool callThreads = new ElasticPool("unibus-call", CALL_THREADS, CALL_THREADS, timer);
         pools.put(Work.CALLS, callThreads);
         this.calls = new RelayExecutor(callThreads);
         pools.put(Work.SENDING, new ElasticPool("unibus-outbox", 1, 1, timer));

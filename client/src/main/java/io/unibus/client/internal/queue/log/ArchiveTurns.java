@@ -21,6 +21,11 @@ import java.util.TreeMap;
  */
 final class ArchiveTurns {
     private static final long PACE = Duration.ofSeconds(2).toNanos();
+
+    /** The pace while little is unsaved. A small file costs the node as many requests as a large one, and is later written again. */
+    private static final long SLOW_PACE = Duration.ofSeconds(10).toNanos();
+
+    private static final long LITTLE_BYTES = 6 << 20;
     private static final long AFTER_LAST_AUTHOR = Duration.ofSeconds(3).toNanos();
     private static final long AFTER_WORKERS = Duration.ofSeconds(8).toNanos();
 
@@ -36,7 +41,7 @@ final class ArchiveTurns {
 
     private long bytes;
     private long dueSince = LeaseClock.NEVER;
-    private long savedAt = -PACE;
+    private long savedAt;
     private double jitter;
     private boolean isWorker;
     private long otherAuthorSeen;
@@ -46,6 +51,7 @@ final class ArchiveTurns {
         this.host = host;
         this.clock = clock;
         this.self = self;
+        this.savedAt = clock.now();
     }
 
     void beginAnew() {
@@ -101,15 +107,18 @@ final class ArchiveTurns {
             return 0;
         }
         Map.Entry<Long, Long> saved = bytesAtCuts.floorEntry(state.archive().through());
-        double shareOfLog = (double) (bytes - (saved == null ? 0 : saved.getValue()))
-                / state.sizes().logBytes();
+        long unsaved = bytes - (saved == null ? 0 : saved.getValue());
+        double shareOfLog = (double) unsaved / state.sizes().logBytes();
         boolean yieldsToWorker = !isWorker && isPresent(otherWorkerSeen);
         if (isLeaving) {
             return yieldsToWorker && shareOfLog < 0.5 ? LeaseClock.NEVER : 0;
         }
         long delay = (isPresent(otherAuthorSeen) ? (long) (AFTER_LAST_AUTHOR * (1 + jitter)) : 0)
                 + (yieldsToWorker ? AFTER_WORKERS : 0);
-        return isPressed || shareOfLog > 0.1 ? dueSince + delay / 2 : Math.max(dueSince + delay, savedAt + PACE);
+        if (isPressed || shareOfLog > 0.1) {
+            return dueSince + delay / 2;
+        }
+        return Math.max(dueSince, savedAt + (unsaved < LITTLE_BYTES ? SLOW_PACE : PACE)) + delay;
     }
 
     private boolean isPresent(long seen) {

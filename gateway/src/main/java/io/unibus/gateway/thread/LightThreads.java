@@ -1,22 +1,20 @@
-package io.unibus.client.internal.relay;
+package io.unibus.gateway.thread;
 
 import java.util.concurrent.ThreadFactory;
-import java.util.function.Function;
 
 /**
- * Makes the threads of jobs and steps, which mostly wait. They are virtual where the launcher says so: in a gateway on Java 25 or
- * newer. A change between two of them then needs no system call, which would be an eighth of the cost of a step. A program's own
- * handlers never get one, since they may compute for long.
+ * Makes the threads in which steps and submissions wait for their frame. They are virtual where the launcher says so, from Java 25 on.
+ * One frame then wakes all its steps without a system call for each.
  */
 public final class LightThreads {
     private static final boolean ARE_VIRTUAL = Boolean.getBoolean("unibus.virtual.threads");
 
     private LightThreads() {}
 
-    /** Returns a factory of daemon threads that are numbered under a name. If they cannot be virtual, the function makes it. */
-    public static ThreadFactory named(String name, Function<String, ThreadFactory> otherwise) {
+    /** Returns a factory of daemon threads that are numbered under a name. */
+    public static ThreadFactory named(String name) {
         if (!ARE_VIRTUAL) {
-            return otherwise.apply(name);
+            return DaemonThreads.named(name);
         }
         try { // this code is compiled for Java 17
             Class<?> builder = Class.forName("java.lang.Thread$Builder");
