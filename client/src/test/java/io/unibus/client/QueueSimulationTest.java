@@ -31,11 +31,15 @@ final class QueueSimulationTest {
         }
     }
 
-    /** Returns the records of a queue that is not upgraded. {@link FlowSimulationTest} covers the others. */
+    /**
+     * Returns the records of a queue that is not upgraded. {@link FlowSimulationTest} covers those of flows, and the ledger's random tests
+     * those of the second rules.
+     */
     private static Stream<String> recordsOf(Class<?> type) {
         return type.isSealed()
                 ? Stream.of(type.getPermittedSubclasses())
                         .filter(kind -> !QueueRecord.OfFlows.class.isAssignableFrom(kind))
+                        .filter(kind -> !QueueRecord.OfSecondRules.class.isAssignableFrom(kind))
                         .flatMap(QueueSimulationTest::recordsOf)
                 : Stream.of(type.getSimpleName());
     }
