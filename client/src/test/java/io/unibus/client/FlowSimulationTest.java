@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class FlowSimulationTest {
     @Test
     void flowsKeepTheirPromises() {
-        SimulationSeeds seeds = SimulationSeeds.of(6, 269_718_292_391L);
+        SimulationSeeds seeds = SimulationSeeds.of(12, 269_718_292_391L);
         Set<String> covered = new TreeSet<>();
         seeds.playEach(seed -> {
             FlowScenario scenario = new FlowScenario(seed);
