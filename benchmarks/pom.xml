@@ -28,29 +28,14 @@
       <groupId>io.unibus</groupId>
       <artifactId>unibus-client</artifactId>
     </dependency>
-    <!-- Rooms are measured in this process; the test fixture of the store starts its servers. -->
+    <!-- Fills the stores of the part growth. -->
     <dependency>
       <groupId>io.unibus</groupId>
       <artifactId>unibus-store</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.unibus</groupId>
-      <artifactId>unibus-store</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
-      <groupId>io.unibus</groupId>
-      <artifactId>unibus-embedded-nats</artifactId>
     </dependency>
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
-    </dependency>
-    <!-- The bare server underneath, measured with the same load. -->
-    <dependency>
-      <groupId>io.undertow</groupId>
-      <artifactId>undertow-core</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -12,10 +12,9 @@ import java.util.stream.Stream;
  * @param parts in the order in which they run
  * @param rounds how often everything is measured
  * @param seconds the duration of each load
- * @param warmUp the seconds of writes for each node before the part {@code writes} measures; a gateway gets four times as many
- * @param connections the numbers of connections of the loads, one after the other
+ * @param warmUp the seconds of load before a measurement
  * @param memberships the size of the largest store of the part {@code growth}
- * @param records the number of messages of {@code disk}, and of jobs of {@code job-size}; a backlog has a tenth
+ * @param records the number of jobs of the parts that need many; a backlog has a tenth
  * @param rooms the number of rooms of the part {@code histories}
  * @param cost those of the part {@code cost}
  * @param rows what the parts with rows measure
@@ -27,7 +26,6 @@ record BenchmarkOptions(
         int rounds,
         int seconds,
         int warmUp,
-        List<Integer> connections,
         int memberships,
         int records,
         int rooms,
@@ -40,7 +38,6 @@ record BenchmarkOptions(
             3,
             2,
             10,
-            List.of(1, 16, 128),
             100_000,
             100_000,
             10_000,
@@ -53,7 +50,6 @@ record BenchmarkOptions(
             1,
             1,
             1,
-            List.of(16),
             1_000,
             1_000,
             ManyHistoriesBenchmark.LEAST_ROOMS,
@@ -115,7 +111,6 @@ record BenchmarkOptions(
                 rounds,
                 seconds,
                 warmUp,
-                base.connections,
                 memberships,
                 records,
                 rooms,

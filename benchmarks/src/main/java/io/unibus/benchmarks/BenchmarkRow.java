@@ -11,6 +11,7 @@ enum BenchmarkRow {
     FILES(BenchmarkPart.COST), // first, so that they meet young nodes whatever else runs
     START(BenchmarkPart.COST),
     COLD(BenchmarkPart.COST),
+    COLD_UNARCHIVED(BenchmarkPart.COST),
     ONE(BenchmarkPart.COST),
     FOUR(BenchmarkPart.COST),
     CALLS(BenchmarkPart.COST),
@@ -22,6 +23,7 @@ enum BenchmarkRow {
     PARKING(BenchmarkPart.WAITS),
     SINGLE(BenchmarkPart.WAITS),
     FIRST(BenchmarkPart.STEPS),
+    FIRST_UNARCHIVED(BenchmarkPart.STEPS),
     RATE(BenchmarkPart.STEPS),
     SEQUENCE(BenchmarkPart.STEPS),
     SHORT(BenchmarkPart.STEPS),

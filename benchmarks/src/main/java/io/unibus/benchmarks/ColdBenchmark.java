@@ -25,20 +25,33 @@ final class ColdBenchmark {
     static void compare(BenchmarkRun run, BundleUnderTest own, BundleUnderTest old) throws Exception {
         run.eachRound("new gateways", round -> {
             ReleasePair<Map<String, Double>> costs = inTurns(round, () -> measure(own), () -> measure(old));
-            for (String what : costs.own().keySet()) {
-                costs.report(
-                        run,
-                        "processor time of both gateways, " + what,
-                        MeasureUnit.MILLIS,
-                        figures -> Objects.requireNonNull(figures.get(what)));
+            report(run, "", costs);
+            if (run.wants(BenchmarkRow.COLD_UNARCHIVED)) {
+                own.newQueueOf(old, "cold" + round);
+                report(run, ", without the archive", new ReleasePair<>(measure(own, "cold" + round), costs.old()));
             }
         });
     }
 
+    private static void report(BenchmarkRun run, String how, ReleasePair<Map<String, Double>> costs) {
+        for (String what : costs.own().keySet()) {
+            costs.report(
+                    run,
+                    "processor time of both gateways, " + what + how,
+                    MeasureUnit.MILLIS,
+                    figures -> Objects.requireNonNull(figures.get(what)));
+        }
+    }
+
     private static Map<String, Double> measure(BundleUnderTest bundle) throws Exception {
         String queue = bundle.newRoom(JobSetup.QUEUE);
+        Map<String, Double> millis = measure(bundle, queue);
+        bundle.deleteRoom(queue);
+        return millis;
+    }
+
+    private static Map<String, Double> measure(BundleUnderTest bundle, String queue) throws Exception {
         try (ProcessGroup group = new ProcessGroup()) {
-            group.onClose(() -> bundle.deleteRoom(queue));
             LineProcess submitter = group.start(bundle.probe(bundle.owner()));
             LineProcess worker = group.start(bundle.probe(bundle.worker()));
             submitter.ask("use jobs " + queue);

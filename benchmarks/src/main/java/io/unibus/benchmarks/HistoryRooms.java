@@ -1,5 +1,6 @@
 package io.unibus.benchmarks;
 
+import io.unibus.client.Identity;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.StoredFrame;
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -25,7 +27,7 @@ import java.util.stream.IntStream;
  * follows from its room and its position. Not thread-safe.
  */
 final class HistoryRooms {
-    static final String OWNER = SampleRooms.endpoint(0).nkey();
+    static final String OWNER = Identity.generate(new SecureRandom()).endpoint().nkey();
 
     /** The longest wait for one step. Nodes that have been killed must be back by then. */
     static final Duration LIMIT = Duration.ofMinutes(3);

@@ -28,31 +28,15 @@ final class HttpCaller implements AutoCloseable {
 
     /** Sends a GET request, and expects the status 200. */
     void get(String path) throws IOException {
-        get(path, "");
-    }
-
-    /** Sends a GET request with additional header fields, each of which ends with a line break. */
-    void get(String path, String fields) throws IOException {
-        send("GET " + path + headers + fields + "\r\n");
-        expect(200);
-    }
-
-    /** Returns the number of bytes in the answer to a GET request. */
-    long length(String path) throws IOException {
         send("GET " + path + headers + "\r\n");
-        return expect(200);
+        expect(200);
     }
 
     /** Sends a POST request, and expects the status 201. */
     void post(String path, String json) throws IOException {
-        post(path, json, 201);
-    }
-
-    /** Sends a POST request, and expects this status. */
-    void post(String path, String json, int status) throws IOException {
         send("POST " + path + headers + "Content-Type: application/json\r\nContent-Length: " + json.length()
                 + "\r\n\r\n" + json);
-        expect(status);
+        expect(201);
     }
 
     private void send(String request) throws IOException {
@@ -60,7 +44,7 @@ final class HttpCaller implements AutoCloseable {
         out.flush();
     }
 
-    private long expect(int status) throws IOException {
+    private void expect(int status) throws IOException {
         String first = line();
         int length = 0;
         for (String header = line(); !header.isEmpty(); header = line()) {
@@ -72,7 +56,6 @@ final class HttpCaller implements AutoCloseable {
         if (!first.startsWith("HTTP/1.1 " + status)) {
             throw new IOException(first + " " + body);
         }
-        return length;
     }
 
     private String line() throws IOException {

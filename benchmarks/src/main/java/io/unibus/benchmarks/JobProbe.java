@@ -6,7 +6,6 @@ import io.unibus.client.Profile;
 import io.unibus.client.UnibusClient;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +37,6 @@ import java.util.stream.Stream;
  * flow COUNT                 submits a parent of that many children, and answers the milliseconds until its result
  * batch COUNT                submits that many jobs at once, and answers the milliseconds until their last result
  * list COUNT EVERY           submits a list in which each EVERY-th job is delayed, and answers the milliseconds until it is stored
- * heap                       answers the MiB of live heap
  * </pre>
  */
 public final class JobProbe {
@@ -92,10 +90,6 @@ public final class JobProbe {
             }
             case "handled" -> {
                 return handled.get();
-            }
-            case "heap" -> {
-                System.gc();
-                return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / (double) (1 << 20);
             }
             case "flow" -> {
                 return ((LibraryJobs) room).timeFlow(numbers[0]);

@@ -7,7 +7,6 @@ enum MeasureUnit {
     MILLIS("ms"),
     MICROS("µs"),
     MEBIBYTES("MiB"),
-    BYTES("B"),
     PERCENT("%"),
     COUNT("");
 

@@ -56,15 +56,6 @@ record NodeMemory(Path data) {
         return Double.parseDouble(resident.group(1)) / 1024;
     }
 
-    /** Returns the highest resident memory that the Java process and its child have had, by name, in MiB. */
-    Map<String, Double> peakMemory() throws IOException {
-        return Map.of(
-                "Java",
-                peakOf(pid("pid")).orElseThrow(),
-                "nats-server",
-                peakOf(pid("child_pid")).orElseThrow());
-    }
-
     /** Returns the highest resident memory that any process has had; empty if it has ended. */
     static Optional<Double> peakOf(long pid) {
         try {

@@ -5,10 +5,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -17,20 +15,16 @@ import java.util.stream.Stream;
 
 /** A packaged node, started through {@code bin/unibus} in a directory of its own. The creator closes it. */
 final class NodeUnderTest implements RunningBus {
-    private static final Pattern READY = Pattern.compile("node ready http=(\\S+) nats=(\\S+) .* in=([0-9.]+)s");
-    private static final Pattern SHARES = Pattern.compile("start took \\d+ ms: (.*)");
-    private static final Pattern SHARE = Pattern.compile("([\\w-]+) (\\d+)");
+    private static final Pattern READY = Pattern.compile("node ready http=(\\S+) nats=(\\S+) .*");
 
     private final ChildProcess process;
     private final Path data;
-    private final Path log;
     private final double millisUntilReady;
     private final Matcher ready;
 
-    private NodeUnderTest(ChildProcess process, Path data, Path log, double millisUntilReady, Matcher ready) {
+    private NodeUnderTest(ChildProcess process, Path data, double millisUntilReady, Matcher ready) {
         this.process = process;
         this.data = data;
-        this.log = log;
         this.millisUntilReady = millisUntilReady;
         this.ready = ready;
     }
@@ -71,7 +65,7 @@ final class NodeUnderTest implements RunningBus {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             Matcher ready = READY.matcher(line);
             if (ready.matches()) {
-                return new NodeUnderTest(process, data, log, (System.nanoTime() - begin) / 1e6, ready);
+                return new NodeUnderTest(process, data, (System.nanoTime() - begin) / 1e6, ready);
             }
         }
         throw process.failure("did not become ready");
@@ -100,24 +94,6 @@ final class NodeUnderTest implements RunningBus {
     @Override
     public double millisUntilReady() {
         return millisUntilReady;
-    }
-
-    /** Returns the time from the start of the JVM until the node was ready, as the node measured it. */
-    double millisByNode() {
-        return Double.parseDouble(ready.group(3)) * 1000;
-    }
-
-    /** Returns the duration of each part of the start as the node logged it, in milliseconds; the parts overlap. */
-    Map<String, Double> shares() throws IOException {
-        Map<String, Double> shares = new LinkedHashMap<>();
-        Matcher line = SHARES.matcher(Files.readString(log));
-        if (line.find()) {
-            Matcher share = SHARE.matcher(line.group(1));
-            while (share.find()) {
-                shares.put(share.group(1), Double.parseDouble(share.group(2)));
-            }
-        }
-        return shares;
     }
 
     long pid() {

@@ -106,8 +106,10 @@ final class StepBenchmark {
                     () -> firstRates(own, own.newRoom(JobSetup.QUEUE)),
                     () -> firstRates(old, old.newRoom(JobSetup.QUEUE)));
             reportRates("", rates);
-            own.newQueueOf(old, "unarchived" + round);
-            reportRates(", without the archive", new ReleasePair<>(firstRates(own, "unarchived" + round), rates.old()));
+            if (run.wants(BenchmarkRow.FIRST_UNARCHIVED)) {
+                own.newQueueOf(old, "steps" + round);
+                reportRates(", without the archive", new ReleasePair<>(firstRates(own, "steps" + round), rates.old()));
+            }
         });
     }
 

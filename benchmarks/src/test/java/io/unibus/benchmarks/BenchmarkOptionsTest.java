@@ -16,11 +16,12 @@ final class BenchmarkOptionsTest {
     }
 
     @Test
-    void partsRunInTheirOwnOrderAndTheFirstFourByDefault() {
+    void partsRunInTheirOwnOrderAndThreeByDefault() {
         assertThat(BenchmarkOptions.parse(List.of()).parts())
-                .containsExactly(BenchmarkPart.START, BenchmarkPart.READS, BenchmarkPart.WRITES, BenchmarkPart.GROWTH);
-        assertThat(BenchmarkOptions.parse(List.of("history", "--json", "reads")).parts())
-                .containsExactly(BenchmarkPart.READS, BenchmarkPart.HISTORY);
+                .containsExactly(BenchmarkPart.CLIENT, BenchmarkPart.CALLS, BenchmarkPart.JOB_RATES);
+        assertThat(BenchmarkOptions.parse(List.of("histories", "--json", "growth"))
+                        .parts())
+                .containsExactly(BenchmarkPart.GROWTH, BenchmarkPart.HISTORIES);
     }
 
     @Test
@@ -51,16 +52,17 @@ final class BenchmarkOptionsTest {
         assertThat(options.rows()).containsExactlyInAnyOrder(BenchmarkRow.ONE, BenchmarkRow.FOUR);
         assertThat(options.cost().after()).isEqualTo(9);
         assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("cost", "--rows", "plain")))
-                .hasMessage("--rows needs some of files,start,cold,one,four,calls,submissions,ports, not plain");
+                .hasMessage(
+                        "--rows needs some of files,start,cold,cold_unarchived,one,four,calls,submissions,ports, not plain");
         assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("--rows", "one")))
                 .hasMessage("--rows needs a part that has rows, such as cost");
     }
 
     @Test
-    void jobsStandsForItsFiveParts() {
-        assertThat(BenchmarkOptions.parse(List.of("jobs", "job-size")).parts())
+    void jobsStandsForItsFourParts() {
+        assertThat(BenchmarkOptions.parse(List.of("jobs", "job-flows")).parts())
                 .extracting(BenchmarkPart::label)
-                .containsExactly("job-rates", "job-backlog", "job-flows", "job-size", "job-cluster");
+                .containsExactly("job-rates", "job-backlog", "job-flows", "job-cluster");
     }
 
     @Test
