@@ -144,7 +144,7 @@
         </exclusions>
       </dependency>
 
-      <!-- NATS client; also the NKey codec, JWT encoding and, through BouncyCastle LTS, HPKE. -->
+      <!-- NATS client; also signs the JWTs of logins. Its codec of NKeys is not public, so NKeyText has one. -->
       <dependency>
         <groupId>io.nats</groupId>
         <artifactId>jnats</artifactId>
@@ -186,11 +186,13 @@
         <artifactId>jboss-logging</artifactId>
         <version>3.6.3.Final</version>
       </dependency>
-      <!-- For the build alone: converts old classes in the executable jar, see dev/UpgradeClasses.java. -->
+      <!-- For the build alone: converts classes in the executable jar, see dev/UpgradeClasses.java and dev/CompileLambdas.java. -->
       <dependency>
         <groupId>org.ow2.asm</groupId>
-        <artifactId>asm</artifactId>
+        <artifactId>asm-bom</artifactId>
         <version>9.10.1</version>
+        <type>pom</type>
+        <scope>import</scope>
       </dependency>
       <!-- The node's object graph, resolved by the compiler: no reflection at start. -->
       <dependency>
@@ -204,7 +206,7 @@
         <artifactId>picocli</artifactId>
         <version>4.7.7</version>
       </dependency>
-      <!-- JSON, streaming only: data binding costs a quarter of a second in a fresh JVM. -->
+      <!-- JSON, streaming only: data binding adds about a tenth of a second to a start with class data. -->
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
@@ -281,7 +283,7 @@
         <artifactId>assertj-core</artifactId>
         <version>3.27.7</version>
       </dependency>
-      <!-- Runs the example of docs/guides/tracing.md in a test. -->
+      <!-- Runs the example of docs/guides/workers.md in a test. -->
       <dependency>
         <groupId>io.opentelemetry</groupId>
         <artifactId>opentelemetry-api</artifactId>
@@ -545,7 +547,7 @@
                     <!-- Clash with the NKey and JWT classes inside jnats. -->
                     <exclude>io.nats:nkeys-java</exclude>
                     <exclude>io.nats:jwt-java</exclude>
-                    <!-- Data binding: a quarter of a second of every start. -->
+                    <!-- Data binding: about a tenth of a second of every start. -->
                     <exclude>com.fasterxml.jackson.core:jackson-databind</exclude>
                     <!-- One logging interface, one test framework. -->
                     <exclude>commons-logging:commons-logging</exclude>

@@ -88,7 +88,7 @@
     <!-- Of the scope "test", so that it is not in the jar. -->
     <dependency>
       <groupId>org.ow2.asm</groupId>
-      <artifactId>asm</artifactId>
+      <artifactId>asm-commons</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -277,6 +277,29 @@
                   <dependency>org.ow2.asm:asm</dependency>
                 </classpath>
                 <argument>${project.basedir}/../dev/UpgradeClasses.java</argument>
+                <argument>${project.basedir}/target/unibus.jar</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>compile-lambdas</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <classpathScope>test</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-XX:+UseSerialGC</argument>
+                <argument>-classpath</argument>
+                <classpath>
+                  <dependency>org.ow2.asm:asm</dependency>
+                  <dependency>org.ow2.asm:asm-commons</dependency>
+                  <dependency>org.ow2.asm:asm-tree</dependency>
+                </classpath>
+                <argument>${project.basedir}/../dev/CompileLambdas.java</argument>
                 <argument>${project.basedir}/target/unibus.jar</argument>
               </arguments>
             </configuration>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>unibus-protocol</artifactId>
   <name>unibus protocol</name>
-  <description>What nodes and peers speak: identifiers, wire records, the chain of a room and frames. No I/O.</description>
+  <description>What nodes and peers speak: identifiers, wire records, the chain of a room and frames.</description>
 
   <properties>
     <unpublished>false</unpublished>

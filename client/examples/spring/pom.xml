@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A project of its own, and no module of unibus. docs/guides/spring-boot.md explains it. -->
+<!-- A project of its own, and no module of unibus. docs/guides/java.md explains it. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <parent>

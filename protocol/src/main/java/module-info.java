@@ -11,6 +11,8 @@ module io.unibus.protocol {
     exports io.unibus.protocol.frame;
     exports io.unibus.protocol.invitation;
     exports io.unibus.protocol.message;
+    exports io.unibus.protocol.internal.disk to
+            io.unibus.client;
     exports io.unibus.protocol.internal.file to
             io.unibus.client;
     exports io.unibus.protocol.internal.queue to

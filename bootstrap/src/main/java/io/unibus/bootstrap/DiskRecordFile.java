@@ -1,8 +1,8 @@
 package io.unibus.bootstrap;
 
 import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import io.unibus.store.errors.StoreUnusableException;
-import io.unibus.store.file.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ public final class DiskRecordFile {
             return;
         }
         try {
-            AtomicFile.write(file, next.toJson());
+            DurableFiles.rewritePrivate(file, next.toJson());
         } catch (IOException e) {
             throw new BootstrapException(
                     file + " cannot be written: " + e + ". Make the data directory writable, and free space there", e);

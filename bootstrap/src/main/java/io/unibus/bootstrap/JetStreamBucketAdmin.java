@@ -6,7 +6,6 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.KeyValue;
 import io.nats.client.KeyValueOptions;
-import io.nats.client.Message;
 import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.KeyValueEntry;
 import io.nats.client.api.Replica;
@@ -17,22 +16,21 @@ import io.unibus.protocol.JsonWriter;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.nats.AnswerCode;
+import io.unibus.store.nats.ApiAnswer;
+import io.unibus.store.nats.ApiSubjects;
+import io.unibus.store.nats.ServerJson;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketLayout;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Manages the buckets over a connection to JetStream. It is the only class in this module that reads the error codes of
- * JetStream. Thread-safe.
- */
+/** Manages the buckets over a connection to JetStream. Its callers repeat what has failed. Thread-safe. */
 public final class JetStreamBucketAdmin implements BucketAdmin {
     /**
      * The time limit of a request to the own server. Requests that are sent before the meta leader is known are dropped, so a longer wait
@@ -44,14 +42,6 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
     private static final String FORMED = "_formed";
     private static final String CLUSTER = "_cluster";
     private static final String REMOVED = "_removed.";
-
-    /** The error codes for too many replicas: in a cluster with too few servers, and on a server without a cluster. */
-    private static final Set<Integer> TOO_MANY_REPLICAS = Set.of(10005, 10074);
-
-    private static final int NO_MESSAGE = 10037;
-    private static final int STREAM_NAME_IN_USE = 10058;
-    private static final int STREAM_NOT_FOUND = 10059;
-    private static final int WRONG_LAST_SEQUENCE = 10071;
 
     private final ConnectionSource connections;
     private final String barrierKey;
@@ -151,12 +141,11 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
     @Override
     public Optional<Standing> claimName(DiskRecord disk) {
         return result(connection -> {
-            Optional<JsonObject> entry = readAtLeader(connection, removalKey);
+            Optional<ServerJson> entry = readAtLeader(connection, removalKey);
             if (entry.isEmpty()) {
                 return Standing.MEMBER;
             }
-            JsonObject removal =
-                    JsonObject.parse(Base64.getDecoder().decode(entry.get().requiredString("data")));
+            JsonObject removal = JsonObject.parse(entry.get().bytes("data"));
             long before = removal.requiredLong("before");
             boolean isReused = removal.requiredBoolean("reused");
             if (disk.mark().filter(mark -> mark.revision() < before).isPresent()) {
@@ -164,7 +153,7 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
             }
             if (!isReused) {
                 keyValue(connection, Bucket.MEMBERS, WRITE_ATTEMPT)
-                        .update(removalKey, removal(before, true), entry.get().requiredLong("seq"));
+                        .update(removalKey, removal(before, true), entry.get().number("seq"));
             }
             return Standing.MEMBER;
         });
@@ -178,24 +167,22 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
     }
 
     /** Reads a key of the members' bucket. {@code KeyValue} would ask any replica, also the old one of a removed server. */
-    private Optional<JsonObject> readAtLeader(Connection connection, String key) throws IOException {
+    private Optional<ServerJson> readAtLeader(Connection connection, String key) throws IOException {
         byte[] query = JsonWriter.object(json -> json.field("last_by_subj", Bucket.MEMBERS.subject(key)));
         try {
-            @Nullable
-            Message reply = connection.request(
-                    "$JS.API.STREAM.MSG.GET." + Bucket.MEMBERS.stream(), query, withTravel(WRITE_ATTEMPT));
-            if (reply == null) {
-                throw new IOException("the leader did not answer");
+            ApiAnswer answer = ApiAnswer.request(
+                            connection,
+                            ApiSubjects.LEADER_GET + Bucket.MEMBERS.stream(),
+                            query,
+                            withTravel(WRITE_ATTEMPT))
+                    .orElseThrow(() -> new IOException("the leader did not answer"));
+            if (answer.code() == AnswerCode.NO_MESSAGE) {
+                return Optional.empty();
             }
-            JsonObject answer = JsonObject.parse(reply.getData());
-            Optional<JsonObject> entry = answer.object("message");
-            long code = answer.object("error")
-                    .flatMap(error -> error.number("err_code"))
-                    .orElse(0L);
-            if (entry.isEmpty() && code != NO_MESSAGE) {
-                throw new IOException("the servers answered with the error " + code);
+            if (!answer.json().has("message")) {
+                throw new IOException("the servers answered without the entry: " + answer.numberedProblem());
             }
-            return entry;
+            return Optional.of(answer.json().object("message"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException(e);
@@ -215,7 +202,7 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
             try {
                 return keyValue(connection, Bucket.USERS, WRITE_ATTEMPT).create(FORMED, value) > 0;
             } catch (JetStreamApiException e) {
-                if (e.getApiErrorCode() == WRONG_LAST_SEQUENCE) {
+                if (AnswerCode.ofError(e.getApiErrorCode()) == AnswerCode.WRONG_LAST_SEQUENCE) {
                     return true; // another node has recorded it
                 }
                 throw e;
@@ -257,12 +244,10 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
         try {
             return request.send(connections.connection());
         } catch (JetStreamApiException e) {
-            if (TOO_MANY_REPLICAS.contains(e.getApiErrorCode())) {
-                return new BucketResponse.TooFewPeers();
-            }
-            return switch (e.getApiErrorCode()) {
-                case STREAM_NOT_FOUND -> new BucketResponse.Absent();
-                case STREAM_NAME_IN_USE -> new BucketResponse.Silent("another node is just creating it");
+            return switch (AnswerCode.ofError(e.getApiErrorCode())) {
+                case TOO_FEW_SERVERS, REPLICAS_UNSUPPORTED -> new BucketResponse.TooFewPeers();
+                case NO_STREAM -> new BucketResponse.Absent();
+                case NAME_IN_USE -> new BucketResponse.Silent("another node is just creating it");
                 default -> new BucketResponse.Refused(e.getErrorDescription() + " (" + e.getApiErrorCode() + ")");
             };
         } catch (StoreUnusableException e) {

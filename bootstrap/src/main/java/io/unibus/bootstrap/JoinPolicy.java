@@ -247,7 +247,8 @@ final class JoinPolicy {
                     ? new Decision.Refuse(
                             why + ", so no new one is created: start this node without --new-cluster", false)
                     : new Decision.Wait(why + ": this node's data directory is empty, so it joins once a majority works"
-                            + " without it" + missing(silent));
+                            + " without it. If it replaces a dead node of another name, first remove that with"
+                            + " `unibus cluster remove NAME`" + missing(silent));
         }
         List<JoinClaim> running = heard.stream().filter(JoinClaim::running).toList();
         if (!running.isEmpty()) {

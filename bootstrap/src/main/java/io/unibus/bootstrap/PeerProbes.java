@@ -1,9 +1,7 @@
 package io.unibus.bootstrap;
 
-import io.nats.client.support.JsonParseException;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.MalformedException;
 import io.unibus.store.thread.DaemonThreads;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -153,15 +151,16 @@ public final class PeerProbes implements AutoCloseable {
             return ProbeResult.without(peer, ProbeResult.Status.STRANGER);
         }
         try {
-            JsonValue info = JsonParser.parse(line.substring("INFO ".length()));
+            JsonObject info =
+                    JsonObject.parseAnswer(line.substring("INFO ".length()).getBytes(StandardCharsets.UTF_8));
             return new ProbeResult(
                     peer,
                     ProbeResult.Status.REACHABLE,
-                    JsonValueUtils.readString(info, "server_name", ""),
-                    JsonValueUtils.readString(info, "server_id", ""),
-                    JsonValueUtils.readString(info, "cluster", ""),
-                    JsonValueUtils.readBoolean(info, "jetstream"));
-        } catch (JsonParseException e) {
+                    info.string("server_name").orElse(""),
+                    info.string("server_id").orElse(""),
+                    info.string("cluster").orElse(""),
+                    info.bool("jetstream").orElse(false));
+        } catch (MalformedException e) {
             return ProbeResult.without(peer, ProbeResult.Status.STRANGER);
         }
     }

@@ -45,4 +45,17 @@ public record ServerReport(
         long followers = metaFollowers.stream().filter(ReplicaReport::isPresent).count();
         return 1 + (int) followers - Quorum.majority(metaSize);
     }
+
+    /**
+     * Returns whether a server must stay out of the meta group, if this one leads it. With an absent member, a further one can
+     * raise the majority above those that are present. The group would then stop for good if the newcomer lost its disk.
+     */
+    public boolean wouldDependOn(String newcomer) {
+        Set<String> members = metaMemberIds();
+        long present =
+                1 + metaFollowers.stream().filter(ReplicaReport::isPresent).count();
+        return !members.contains(PeerId.of(newcomer))
+                && present < members.size()
+                && present < Quorum.majority(members.size() + 1);
+    }
 }

@@ -3,13 +3,11 @@ package io.unibus.bootstrap;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
-import io.nats.client.support.JsonParseException;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.kv.Deadline;
+import io.unibus.store.nats.ServerJson;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +39,7 @@ public final class SystemAccountMonitor implements ServerMonitor {
 
     private static final String PING = "$SYS.REQ.SERVER.PING.";
     private static final String SERVER = "$SYS.REQ.SERVER.";
+    private static final String LAST_MAX_AGE = "unibus.last-max-age";
     private static final byte[] NOTHING = new byte[0];
 
     private final ConnectionSource system;
@@ -65,7 +64,7 @@ public final class SystemAccountMonitor implements ServerMonitor {
     @Override
     public List<ServerReport> reports() {
         List<ServerReport> reports = new ArrayList<>();
-        for (JsonValue answer : all("JSZ", streamsOfAccount, LIMIT, SystemAccountMonitor::isComplete)) {
+        for (ServerJson answer : all("JSZ", streamsOfAccount, LIMIT, SystemAccountMonitor::isComplete)) {
             reports.add(report(answer));
         }
         return reports;
@@ -89,15 +88,14 @@ public final class SystemAccountMonitor implements ServerMonitor {
     }
 
     /** Allows for the handshakes of TLS and of the route, which a server counts into the uptime. */
-    static boolean isLasting(JsonValue route) {
-        String uptime = JsonValueUtils.readString(route, "uptime", "");
-        Duration handshakes = RouteLatencies.parse(JsonValueUtils.readString(route, "rtt", ""))
-                .multipliedBy(HANDSHAKE_ROUND_TRIPS);
+    static boolean isLasting(ServerJson route) {
+        String uptime = route.text("uptime");
+        Duration handshakes = RouteLatencies.parse(route.text("rtt")).multipliedBy(HANDSHAKE_ROUND_TRIPS);
         return !uptime.matches("\\d+s")
                 || RouteLatencies.parse(uptime).minus(handshakes).toSeconds() >= 2;
     }
 
-    private RouteMap routesOf(Collection<String> servers, Duration limit, Predicate<JsonValue> counts) {
+    private RouteMap routesOf(Collection<String> servers, Duration limit, Predicate<ServerJson> counts) {
         Map<String, Set<String>> routes = new HashMap<>();
         all("ROUTEZ", NOTHING, limit, areFrom(servers))
                 .forEach(answer -> routes.put(sender(answer), remoteNames(data(answer), counts)));
@@ -108,7 +106,7 @@ public final class SystemAccountMonitor implements ServerMonitor {
     public RouteLatencies latencies() {
         int expected = 1 + connectedPeers().map(Set::size).orElse(0);
         Map<String, Map<String, Duration>> byServer = new HashMap<>();
-        for (JsonValue answer : all("ROUTEZ", NOTHING, CONGESTED_LIMIT, answers -> answers.size() >= expected)) {
+        for (ServerJson answer : all("ROUTEZ", NOTHING, CONGESTED_LIMIT, answers -> answers.size() >= expected)) {
             byServer.put(sender(answer), timesOf(data(answer)));
         }
         return new RouteLatencies(byServer);
@@ -132,13 +130,13 @@ public final class SystemAccountMonitor implements ServerMonitor {
     }
 
     /** Leaves out new routes that report no delay, since their first ping may still be under way. */
-    static Map<String, Duration> timesOf(JsonValue routes) {
+    static Map<String, Duration> timesOf(ServerJson routes) {
         Map<String, Duration> times = new HashMap<>();
-        for (JsonValue route : JsonValueUtils.readArray(routes, "routes")) {
-            Duration time = RouteLatencies.parse(JsonValueUtils.readString(route, "rtt", ""));
-            boolean isNew = JsonValueUtils.readString(route, "uptime", "").matches("[0-2]s");
+        for (ServerJson route : routes.objects("routes")) {
+            Duration time = RouteLatencies.parse(route.text("rtt"));
+            boolean isNew = route.text("uptime").matches("[0-2]s");
             if (!isNew || time.compareTo(RouteLatencies.MIN_SLOW) >= 0) {
-                times.put(JsonValueUtils.readString(route, "remote_name", ""), time);
+                times.put(route.text("remote_name"), time);
             }
         }
         return times;
@@ -158,13 +156,13 @@ public final class SystemAccountMonitor implements ServerMonitor {
 
     /** Asks this node's server about a stream, and then another. Returns empty if that may be behind, or one is silent. */
     public Optional<OrderedReports> inLogOrder(String stream, String other, Duration limit) {
-        JsonValue own = ownAnswer("JSZ", streamsOfAccount, limit).orElse(JsonValue.EMPTY_MAP);
-        @Nullable JsonValue detail = streamDetails(data(own)).get(stream);
+        ServerJson own = ownAnswer("JSZ", streamsOfAccount, limit).orElse(ServerJson.EMPTY);
+        @Nullable ServerJson detail = streamDetails(data(own)).get(stream);
         if (detail == null) {
             return Optional.empty();
         }
         StreamReport earlier = stream(detail);
-        boolean hasApplied = hasApplied(JsonValueUtils.readString(detail, "stream_raft_group", ""), sender(own), other);
+        boolean hasApplied = hasApplied(detail.text("stream_raft_group"), sender(own), other);
         return reportsOf(List.of(other), limit).stream()
                 .filter(report -> report.name().equals(other))
                 .flatMap(report -> Optional.ofNullable(report.streams().get(stream)).stream())
@@ -178,24 +176,23 @@ public final class SystemAccountMonitor implements ServerMonitor {
     private boolean hasApplied(String group, String own, String other) {
         byte[] filter =
                 ("{\"account\":\"" + account + "\",\"group\":\"" + group + "\"}").getBytes(StandardCharsets.US_ASCII);
-        Map<String, JsonValue> states = new HashMap<>();
-        for (JsonValue answer : all("RAFTZ", filter, LIMIT, areFrom(List.of(own, other)))) {
-            states.put(
-                    sender(answer), JsonValueUtils.readObject(JsonValueUtils.readObject(data(answer), account), group));
+        Map<String, ServerJson> states = new HashMap<>();
+        for (ServerJson answer : all("RAFTZ", filter, LIMIT, areFrom(List.of(own, other)))) {
+            states.put(sender(answer), data(answer).object(account).object(group));
         }
-        return JsonValueUtils.readLong(states.getOrDefault(other, JsonValue.EMPTY_MAP), "applied", 0)
-                >= JsonValueUtils.readLong(states.getOrDefault(own, JsonValue.EMPTY_MAP), "committed", Long.MAX_VALUE);
+        return states.getOrDefault(other, ServerJson.EMPTY).number("applied")
+                >= states.getOrDefault(own, ServerJson.EMPTY).number("committed", Long.MAX_VALUE);
     }
 
-    private static Predicate<List<JsonValue>> areFrom(Collection<String> servers) {
+    private static Predicate<List<ServerJson>> areFrom(Collection<String> servers) {
         return answers -> answers.stream()
                 .map(SystemAccountMonitor::sender)
                 .collect(Collectors.toSet())
                 .containsAll(servers);
     }
 
-    private static String sender(JsonValue answer) {
-        return JsonValueUtils.readString(JsonValueUtils.readObject(answer, "server"), "name", "");
+    private static String sender(ServerJson answer) {
+        return answer.object("server").text("name");
     }
 
     @Override
@@ -203,10 +200,10 @@ public final class SystemAccountMonitor implements ServerMonitor {
         return own("ROUTEZ").map(data -> remoteNames(data, route -> true));
     }
 
-    private static Set<String> remoteNames(JsonValue data, Predicate<JsonValue> counts) {
-        return JsonValueUtils.readArray(data, "routes").stream()
+    private static Set<String> remoteNames(ServerJson data, Predicate<ServerJson> counts) {
+        return data.objects("routes").stream()
                 .filter(counts)
-                .map(route -> JsonValueUtils.readString(route, "remote_name", ""))
+                .map(route -> route.text("remote_name"))
                 .collect(Collectors.toSet());
     }
 
@@ -220,11 +217,11 @@ public final class SystemAccountMonitor implements ServerMonitor {
         }
     }
 
-    private Optional<JsonValue> own(String question) {
+    private Optional<ServerJson> own(String question) {
         return ownAnswer(question, NOTHING, LIMIT).map(SystemAccountMonitor::data);
     }
 
-    private Optional<JsonValue> ownAnswer(String question, byte[] body, Duration limit) {
+    private Optional<ServerJson> ownAnswer(String question, byte[] body, Duration limit) {
         return ownId().flatMap(id -> {
             try {
                 @Nullable Message answer = system.connection().request(SERVER + id + "." + question, body, limit);
@@ -240,8 +237,8 @@ public final class SystemAccountMonitor implements ServerMonitor {
     }
 
     /** Collects answers until they are complete, or until the time limit, to which slow routes add two round trips. */
-    private List<JsonValue> all(String question, byte[] body, Duration limit, Predicate<List<JsonValue>> complete) {
-        List<JsonValue> answers = new ArrayList<>();
+    private List<ServerJson> all(String question, byte[] body, Duration limit, Predicate<List<ServerJson>> complete) {
+        List<ServerJson> answers = new ArrayList<>();
         try {
             Connection connection = system.connection();
             String inbox = connection.createInbox();
@@ -270,15 +267,15 @@ public final class SystemAccountMonitor implements ServerMonitor {
     }
 
     /** Returns whether a server has JetStream. The server of a node that has not joined the cluster yet has none. */
-    private static boolean hasJetStream(JsonValue answer) {
-        return !JsonValueUtils.readBoolean(data(answer), "disabled");
+    private static boolean hasJetStream(ServerJson answer) {
+        return !data(answer).flag("disabled");
     }
 
     /**
      * Returns whether the leader has answered, and all servers that it knows. One that was removed from the cluster may
      * answer too, before any of them.
      */
-    static boolean isComplete(List<JsonValue> answers) {
+    static boolean isComplete(List<ServerJson> answers) {
         List<ServerReport> reports =
                 answers.stream().map(SystemAccountMonitor::report).toList();
         Set<String> answered =
@@ -291,89 +288,83 @@ public final class SystemAccountMonitor implements ServerMonitor {
                                         .allMatch(follower -> answered.contains(PeerId.of(follower.name())))));
     }
 
-    private static Optional<JsonValue> parse(Message answer) {
+    private static Optional<ServerJson> parse(Message answer) {
         try {
-            return Optional.of(JsonParser.parse(answer.getData()));
-        } catch (JsonParseException e) {
+            return Optional.of(ServerJson.parse(answer.getData()));
+        } catch (IOException e) {
             log.debug("an answer that is no JSON", e);
             return Optional.empty();
         }
     }
 
-    private static JsonValue data(JsonValue answer) {
-        return JsonValueUtils.readObject(answer, "data");
+    private static ServerJson data(ServerJson answer) {
+        return answer.object("data");
     }
 
-    static ServerReport report(JsonValue answer) {
-        JsonValue server = JsonValueUtils.readObject(answer, "server");
-        JsonValue data = data(answer);
-        JsonValue meta = JsonValueUtils.readObject(data, "meta_cluster");
+    static ServerReport report(ServerJson answer) {
+        ServerJson server = answer.object("server");
+        ServerJson data = data(answer);
+        ServerJson meta = data.object("meta_cluster");
         Map<String, StreamReport> streams = new HashMap<>();
         streamDetails(data).forEach((name, detail) -> streams.put(name, stream(detail)));
         return new ServerReport(
-                JsonValueUtils.readString(server, "name", ""),
-                JsonValueUtils.readString(server, "id", ""),
-                JsonValueUtils.readString(server, "ver", ""),
-                JsonValueUtils.readString(meta, "leader", ""),
-                JsonValueUtils.readInteger(meta, "cluster_size", 0),
+                server.text("name"),
+                server.text("id"),
+                server.text("ver"),
+                meta.text("leader"),
+                meta.integer("cluster_size", 0),
                 followers(meta),
                 streams);
     }
 
-    private static Map<String, JsonValue> streamDetails(JsonValue data) {
-        Map<String, JsonValue> streams = new HashMap<>();
-        for (JsonValue account : JsonValueUtils.readArray(data, "account_details")) {
-            for (JsonValue stream : JsonValueUtils.readArray(account, "stream_detail")) {
-                streams.put(JsonValueUtils.readString(stream, "name", ""), stream);
+    private static Map<String, ServerJson> streamDetails(ServerJson data) {
+        Map<String, ServerJson> streams = new HashMap<>();
+        for (ServerJson account : data.objects("account_details")) {
+            for (ServerJson stream : account.objects("stream_detail")) {
+                streams.put(stream.text("name"), stream);
             }
         }
         return streams;
     }
 
-    private static StreamReport stream(JsonValue stream) {
-        JsonValue cluster = JsonValueUtils.readObject(stream, "cluster");
-        JsonValue state = JsonValueUtils.readObject(stream, "state");
-        int replicas = JsonValueUtils.readInteger(JsonValueUtils.readObject(stream, "config"), "num_replicas", 1);
+    private static StreamReport stream(ServerJson stream) {
+        ServerJson cluster = stream.object("cluster");
+        ServerJson state = stream.object("state");
+        int replicas = stream.object("config").integer("num_replicas", 1);
         // A server that could not open the stream's Raft folder names no group, and itself as the leader.
-        boolean lacksGroup = replicas > 1
-                && JsonValueUtils.readString(cluster, "raft_group", "").isEmpty();
+        boolean lacksGroup = replicas > 1 && cluster.text("raft_group").isEmpty();
         return new StreamReport(
-                lacksGroup ? "" : JsonValueUtils.readString(cluster, "leader", ""),
+                lacksGroup ? "" : cluster.text("leader"),
                 replicas,
                 followers(cluster),
                 new StreamReport.Digest(
-                        JsonValueUtils.readLong(state, "messages", 0),
-                        JsonValueUtils.readLong(state, "bytes", 0),
-                        JsonValueUtils.readLong(state, "first_seq", 0),
-                        JsonValueUtils.readLong(state, "last_seq", 0),
-                        JsonValueUtils.readLong(state, "num_subjects", 0),
-                        JsonValueUtils.readLong(state, "num_deleted", 0)),
-                Math.max(0, JsonValueUtils.readLong(JsonValueUtils.readObject(stream, "config"), "max_bytes", 0)),
-                firstExpiry(JsonValueUtils.readObject(stream, "config"), state));
+                        state.number("messages"),
+                        state.number("bytes"),
+                        state.number("first_seq"),
+                        state.number("last_seq"),
+                        state.number("num_subjects"),
+                        state.number("num_deleted")),
+                Math.max(0, stream.object("config").number("max_bytes")),
+                firstExpiry(stream.object("config"), state));
     }
 
-    private static Optional<Instant> firstExpiry(JsonValue config, JsonValue state) {
-        long present = JsonValueUtils.readLong(config, "max_age", 0);
-        String last =
-                JsonValueUtils.readString(JsonValueUtils.readObject(config, "metadata"), "unibus.last-max-age", "0");
-        long maxAge = present > 0 ? present : Long.parseLong(last);
-        return maxAge <= 0
-                ? Optional.empty()
-                : Optional.ofNullable(JsonValueUtils.readDate(state, "first_ts"))
-                        .map(first -> first.toInstant().plusNanos(maxAge));
+    private static Optional<Instant> firstExpiry(ServerJson config, ServerJson state) {
+        long present = config.number("max_age");
+        ServerJson metadata = config.object("metadata");
+        long maxAge =
+                present > 0 || !metadata.has(LAST_MAX_AGE) ? present : Long.parseLong(metadata.text(LAST_MAX_AGE));
+        return maxAge <= 0 ? Optional.empty() : state.time("first_ts").map(first -> first.plusNanos(maxAge));
     }
 
-    private static List<ReplicaReport> followers(JsonValue cluster) {
+    private static List<ReplicaReport> followers(ServerJson cluster) {
         List<ReplicaReport> followers = new ArrayList<>();
-        for (JsonValue replica : JsonValueUtils.readArray(cluster, "replicas")) {
+        for (ServerJson replica : cluster.objects("replicas")) {
             followers.add(new ReplicaReport(
-                    PeerId.shown(
-                            JsonValueUtils.readString(replica, "name", ""),
-                            JsonValueUtils.readString(replica, "peer", "")),
-                    JsonValueUtils.readBoolean(replica, "current"),
-                    JsonValueUtils.readBoolean(replica, "offline"),
-                    Duration.ofNanos(JsonValueUtils.readLong(replica, "active", 0)),
-                    JsonValueUtils.readLong(replica, "lag", 0)));
+                    PeerId.shown(replica.text("name"), replica.text("peer")),
+                    replica.flag("current"),
+                    replica.flag("offline"),
+                    Duration.ofNanos(replica.number("active")),
+                    replica.number("lag")));
         }
         return followers;
     }

@@ -8,6 +8,7 @@
  * <ul>
  *   <li>a node that has served joins when a majority runs with its data;
  *   <li>an empty node joins a cluster that has just written to every bucket without it;
+ *   <li>a further node waits while an absent member would make the quorum depend on it;
  *   <li>a cluster is created when all nodes hear each other and none has served, or with {@code --new-cluster};
  *   <li>its founders give it a name that no cluster had before, and an empty node learns that from its configured routes;
  *   <li>a node exits and changes nothing if another one has recorded its removal;

@@ -2,24 +2,28 @@ package io.unibus.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nats.client.support.JsonParseException;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
+import io.unibus.store.nats.ServerJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SystemAccountMonitorTest {
-    private static JsonValue answer(String name, String leader) throws JsonParseException {
-        return JsonParser.parse("{\"server\":{\"name\":\"" + name + "\"},\"data\":{\"meta_cluster\":{\"leader\":\""
+    private static ServerJson parse(String json) throws IOException {
+        return ServerJson.parse(json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static ServerJson answer(String name, String leader) throws IOException {
+        return parse("{\"server\":{\"name\":\"" + name + "\"},\"data\":{\"meta_cluster\":{\"leader\":\""
                 + leader + "\",\"cluster_size\":3"
                 + (name.equals(leader) ? ",\"replicas\":[{\"name\":\"n2\"},{\"name\":\"n4\"}]" : "") + "}}}");
     }
 
     @Test
-    void newRouteDoesNotCountAsFast() {
-        JsonValue routes = JsonParser.parseUnchecked("""
+    void newRouteDoesNotCountAsFast() throws IOException {
+        ServerJson routes = parse("""
                 {"routes": [
                   {"remote_name": "new", "uptime": "0s"},
                   {"remote_name": "slow", "uptime": "1s", "rtt": "600ms"},
@@ -29,11 +33,11 @@ class SystemAccountMonitorTest {
     }
 
     @Test
-    void answersAreCompleteWithThatOfTheLeader() throws JsonParseException {
-        JsonValue leader = answer("n1", "n1");
-        JsonValue follower = answer("n2", "n1");
-        JsonValue removed = answer("n3", "");
-        JsonValue replacement = answer("n4", "n1");
+    void answersAreCompleteWithThatOfTheLeader() throws IOException {
+        ServerJson leader = answer("n1", "n1");
+        ServerJson follower = answer("n2", "n1");
+        ServerJson removed = answer("n3", "");
+        ServerJson replacement = answer("n4", "n1");
         assertThat(SystemAccountMonitor.isComplete(List.of())).isFalse();
         assertThat(SystemAccountMonitor.isComplete(List.of(leader, follower))).isFalse();
         assertThat(SystemAccountMonitor.isComplete(List.of(removed, follower, replacement)))
@@ -45,15 +49,15 @@ class SystemAccountMonitorTest {
     }
 
     @Test
-    void serverAloneIsComplete() throws JsonParseException {
-        JsonValue alone = JsonParser.parse("{\"server\":{\"name\":\"n1\"},\"data\":{}}");
+    void serverAloneIsComplete() throws IOException {
+        ServerJson alone = parse("{\"server\":{\"name\":\"n1\"},\"data\":{}}");
         assertThat(SystemAccountMonitor.isComplete(List.of(alone))).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"1s, 200µs, false", "2s, 200µs, true", "4s, 600ms, false", "5s, 600ms, true", "1m2s, 20s, true"})
-    void routeLastsFromTheEndOfItsHandshakes(String uptime, String roundTrip, boolean isLasting) {
-        JsonValue route = JsonParser.parseUnchecked("{\"uptime\":\"" + uptime + "\",\"rtt\":\"" + roundTrip + "\"}");
+    void routeLastsFromTheEndOfItsHandshakes(String uptime, String roundTrip, boolean isLasting) throws IOException {
+        ServerJson route = parse("{\"uptime\":\"" + uptime + "\",\"rtt\":\"" + roundTrip + "\"}");
 
         assertThat(SystemAccountMonitor.isLasting(route)).isEqualTo(isLasting);
     }

@@ -1,5 +1,6 @@
 package shop;
 
+import io.unibus.client.job.JobQuery;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import java.util.List;
@@ -56,7 +57,10 @@ class Outbox {
         }
         Row row = rows.get(0);
         try {
-            jobs.submit(JobRequest.to(row.service()).text(row.content()).key(row.id()));
+            // A cancel frees the key, so the key alone would let a repeated row revive its job.
+            if (!jobs.search(JobQuery.all().key(row.id())).hasNext()) {
+                jobs.submit(JobRequest.to(row.service()).text(row.content()).key(row.id()));
+            }
         } catch (RuntimeException e) {
             log.warn("row {} of the outbox was not submitted", row.id(), e);
             database.update("update outbox set failures = failures + 1 where id = ?", row.id());

@@ -95,6 +95,19 @@ class ShopTest {
     }
 
     @Test
+    void repeatedRowRevivesNoCancelledJob() {
+        transactions.executeWithoutResult(transaction -> outbox.add("unserved", "sixth"));
+        rollBackAfter(outbox::relay);
+        JobQuery query = JobQuery.all().service("unserved");
+        jobs.find(jobs.search(query).next().info().id()).orElseThrow().cancel();
+
+        outbox.relay();
+
+        assertThat(rowsInOutbox("sixth")).isZero();
+        assertThat(StreamSupport.stream(jobs.search(query).spliterator(), false)).hasSize(1);
+    }
+
+    @Test
     void refusedRowStaysAndHoldsUpNoOther() {
         transactions.executeWithoutResult(transaction -> outbox.add("no such name", "refused"));
         refunds.grant("fifth");

@@ -1,7 +1,7 @@
 package io.unibus.client;
 
 import com.sun.security.auth.module.UnixSystem;
-import io.unibus.client.internal.host.HostSystem;
+import io.unibus.protocol.internal.disk.HostSystem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

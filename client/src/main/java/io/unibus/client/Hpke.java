@@ -17,7 +17,7 @@ import org.bouncycastle.math.ec.rfc7748.X25519;
 
 /**
  * HPKE (RFC 9180) in base mode with DHKEM(X25519, HKDF-SHA256), HKDF-SHA256 and ChaCha20-Poly1305. Keys are raw X25519
- * keys. Composed of BouncyCastle's primitives, since programs often bring a version from before its own HPKE.
+ * keys. Composed of BouncyCastle's primitives, since programs may bring version 1.70, which has no HPKE.
  */
 final class Hpke {
     private static final byte[] EMPTY = {};

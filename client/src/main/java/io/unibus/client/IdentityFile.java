@@ -1,9 +1,10 @@
 package io.unibus.client;
 
-import io.unibus.client.internal.host.FileAccess;
-import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.protocol.NKeyText;
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.FileAccess;
 import io.unibus.protocol.internal.text.SavedText;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -44,6 +45,8 @@ final class IdentityFile {
     static byte[] readSeed(Path file) {
         try {
             return decode(file, SecretFile.read(file, MAX_BYTES, () -> requirePrivate(file)));
+        } catch (UnclearTextException e) {
+            throw new IdentityException("cannot read " + file + ": " + e.reason(), e);
         } catch (NoSuchFileException e) {
             if (SEED.matcher(file.getFileName().toString()).matches()) {
                 throw new IdentityException(
@@ -75,7 +78,7 @@ final class IdentityFile {
         }
     }
 
-    private static byte[] decode(Path file, byte[] content) {
+    private static byte[] decode(Path file, byte[] content) throws UnclearTextException {
         try {
             if (content.length > MAX_BYTES) {
                 throw new IllegalArgumentException("it is too long");

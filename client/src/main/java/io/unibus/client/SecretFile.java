@@ -1,7 +1,7 @@
 package io.unibus.client;
 
-import io.unibus.client.internal.host.FileAccess;
-import io.unibus.client.internal.state.DurableFiles;
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.FileAccess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

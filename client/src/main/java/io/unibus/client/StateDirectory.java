@@ -1,9 +1,7 @@
 package io.unibus.client;
 
-import io.unibus.client.internal.host.FileAccess;
 import io.unibus.client.internal.state.ChainPins;
 import io.unibus.client.internal.state.ClientState;
-import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.client.internal.state.FileFolder;
 import io.unibus.client.internal.state.FilePins;
 import io.unibus.client.internal.state.FileRoomMemory;
@@ -11,6 +9,8 @@ import io.unibus.client.internal.state.JoinedNames;
 import io.unibus.client.internal.state.RoomMemory;
 import io.unibus.client.internal.state.StateFormat;
 import io.unibus.client.internal.state.StateLocks;
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.FileAccess;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

@@ -338,7 +338,7 @@ public final class UnibusClientBuilder {
         control.keepNodesIn(state);
         Rooms rooms = new Rooms(control, known, state);
         ClientEngine engine = new ClientEngine(new ClientEngine.Setup(
-                new EncryptedRoomCodec.FrameSigner(known.endpoint(), known::sign, random),
+                EncryptedRoomCodec.FrameSigner.of(known.endpoint(), known::sign, random),
                 rooms.changes(),
                 rekeys ? Optional.of(rooms.changes()) : Optional.empty(),
                 rooms.chains(),

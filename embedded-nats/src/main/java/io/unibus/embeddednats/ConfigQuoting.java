@@ -1,10 +1,6 @@
 package io.unibus.embeddednats;
 
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-
-/** Quotes strings for the server's configuration and for JSON, and reads single strings out of the server's JSON. */
+/** Quotes strings for the server's configuration and for JSON. */
 final class ConfigQuoting {
     private ConfigQuoting() {}
 
@@ -27,19 +23,5 @@ final class ConfigQuoting {
     /** Returns a plain value in double quotes, valid both in JSON and in the server's configuration. */
     static String quoted(String value) {
         return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
-    }
-
-    /** Returns the value of the first string member of that name. */
-    static Optional<String> jsonString(String json, String name) {
-        Matcher matcher = Pattern.compile(Pattern.quote(quoted(name)) + "\\s*:\\s*\"((?:[^\"\\\\]|\\\\.)*)\"")
-                .matcher(json);
-        return matcher.find() ? Optional.of(matcher.group(1).replaceAll("\\\\(.)", "$1")) : Optional.empty();
-    }
-
-    /** Returns the first element of the first array of strings of that name. */
-    static Optional<String> firstOfJsonArray(String json, String name) {
-        Matcher matcher = Pattern.compile(Pattern.quote(quoted(name)) + "\\s*:\\s*\\[\\s*\"([^\"\\\\]*)\"")
-                .matcher(json);
-        return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 }

@@ -6,10 +6,11 @@ import java.util.OptionalInt;
 /** The ports on which a server listens, read from its ports file. */
 record ListenPorts(int clientPort, OptionalInt monitoringPort, OptionalInt webSocketPort) {
     /** Reads the ports file. Returns nothing while the file is incomplete. */
-    static Optional<ListenPorts> parse(String json) {
-        if (!json.stripTrailing().endsWith("}")) {
+    static Optional<ListenPorts> parse(String text) {
+        if (!text.stripTrailing().endsWith("}")) {
             return Optional.empty();
         }
+        JsonScanner json = JsonScanner.parse(text);
         OptionalInt monitoring = port(json, "monitoring");
         OptionalInt clients = port(json, "nats");
         return clients.isPresent()
@@ -17,8 +18,8 @@ record ListenPorts(int clientPort, OptionalInt monitoringPort, OptionalInt webSo
                 : Optional.empty();
     }
 
-    private static OptionalInt port(String json, String name) {
-        Optional<String> url = ConfigQuoting.firstOfJsonArray(json, name);
+    private static OptionalInt port(JsonScanner json, String name) {
+        Optional<String> url = json.firstOfArray(name);
         return url.isPresent() && url.get().matches(".*:\\d{1,5}")
                 ? OptionalInt.of(Integer.parseInt(url.get().substring(url.get().lastIndexOf(':') + 1)))
                 : OptionalInt.empty();

@@ -110,7 +110,11 @@ public final class NatsBinary {
         } catch (IOException e) {
             throw PrivateFiles.unusable("install nats-server as", executable, e);
         }
-        MountTable.requireExecutable(executable);
+        if (!Files.isExecutable(executable)) { // the kernel also considers the mount
+            throw new NatsServerException(
+                    Reason.BINARY_UNUSABLE,
+                    executable + " cannot be run, as on a file system mounted noexec; choose a directory elsewhere");
+        }
         return new InstalledBinary(bin, executable, version, sha256);
     }
 

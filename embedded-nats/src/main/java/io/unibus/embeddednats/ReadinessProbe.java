@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -23,7 +22,6 @@ import javax.net.ssl.SSLSocket;
  */
 final class ReadinessProbe {
     private static final int LONGEST_LINE = 1 << 20;
-    private static final Pattern ERROR_MEMBER = Pattern.compile("\"error\"\\s*:\\s*\\{");
     private static final String INBOX = "_INBOX.unibus-readiness";
 
     private final ProbeLogin login;
@@ -101,17 +99,17 @@ final class ReadinessProbe {
         }
 
         Result run(HostPort address, String serverName, String serverId) throws IOException {
-            String info = readLine();
-            if (!info.startsWith("INFO ")
-                    || !ConfigQuoting.jsonString(info, "server_name").equals(Optional.of(serverName))
-                    || !ConfigQuoting.jsonString(info, "server_id").equals(Optional.of(serverId))) {
+            String line = readLine();
+            JsonScanner info = JsonScanner.parse(line);
+            if (!line.startsWith("INFO ")
+                    || !info.string("server_name").equals(Optional.of(serverName))
+                    || !info.string("server_id").equals(Optional.of(serverId))) {
                 return new Result(Outcome.FOREIGN, "another server answers on " + address);
             }
             if (tls.isPresent()) {
                 upgradeToTls(tls.get(), address);
             }
-            send("CONNECT "
-                    + connectMessage(ConfigQuoting.jsonString(info, "nonce").orElse("")) + "\r\nPING\r\n");
+            send("CONNECT " + connectMessage(info.string("nonce").orElse("")) + "\r\nPING\r\n");
             String answer = awaitLine("PONG");
             if (answer.startsWith("-ERR")) {
                 return new Result(outcomeOfError(answer), "the readiness check got " + answer);
@@ -155,7 +153,7 @@ final class ReadinessProbe {
             int size = Integer.parseInt(answer.substring(answer.lastIndexOf(' ') + 1));
             socket.setSoTimeout(millisUntil(deadline));
             String body = new String(in.readNBytes(Math.min(size, LONGEST_LINE)), StandardCharsets.UTF_8);
-            return ERROR_MEMBER.matcher(body).find()
+            return JsonScanner.parse(body).hasObject("error")
                     ? new Result(Outcome.NOT_YET, "JetStream answers with an error: " + body)
                     : new Result(Outcome.READY, "");
         }

@@ -3,8 +3,6 @@ package io.unibus.embeddednats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -13,10 +11,23 @@ class ConfigQuotingTest {
     @Test
     void readsTheMembersOfTheServersGreeting() {
         String info = "INFO {\"server_id\":\"NAB\",\"server_name\":\"a \\\"b\\\"\",\"port\":1,\"nonce\":\"x\"}";
-        assertThat(ConfigQuoting.jsonString(info, "server_id")).contains("NAB");
-        assertThat(ConfigQuoting.jsonString(info, "server_name")).contains("a \"b\"");
-        assertThat(ConfigQuoting.jsonString(info, "port")).isEmpty();
-        assertThat(ConfigQuoting.jsonString(info, "absent")).isEmpty();
+        assertThat(JsonScanner.parse(info).string("server_id")).contains("NAB");
+        assertThat(JsonScanner.parse(info).string("server_name")).contains("a \"b\"");
+        assertThat(JsonScanner.parse(info).string("port")).isEmpty();
+        assertThat(JsonScanner.parse(info).string("absent")).isEmpty();
+    }
+
+    @Test
+    void decodesWhatTheServerEscapes() {
+        String info = "{\"server_name\": \"r\\u0026d \\\\u0026\\t\", \"note\": \"\", \"error\": {}}";
+        assertThat(JsonScanner.parse(info).string("server_name")).contains("r&d \\u0026\t");
+        assertThat(JsonScanner.parse(info).string("note")).contains("");
+        assertThat(JsonScanner.parse(info).hasObject("error")).isTrue();
+        assertThat(JsonScanner.parse(info).hasObject("note")).isFalse();
+        for (int end = 0; end < info.indexOf("\", "); end++) {
+            assertThat(JsonScanner.parse(info.substring(0, end)).string("server_name"))
+                    .isEmpty();
+        }
     }
 
     @Test
@@ -34,20 +45,6 @@ class ConfigQuotingTest {
                 .isEqualTo(Optional.of(new ListenPorts(1, OptionalInt.empty(), OptionalInt.empty())));
         assertThat(ListenPorts.parse("{\"nats\":[\"nats://127.0.0.1:370")).isEmpty();
         assertThat(ListenPorts.parse("")).isEmpty();
-    }
-
-    @Test
-    void findsTheMountOfAPath() {
-        List<String> table = List.of(
-                "/dev/vda / ext4 rw,relatime 0 0",
-                "tmpfs /tmp tmpfs rw,nosuid,noexec 0 0",
-                "tmpfs /tmp/a\\040b tmpfs rw 0 0",
-                "tmpfs /srv tmpfs rw 0 0",
-                "tmpfs /srv tmpfs rw,noexec 0 0");
-        assertThat(MountTable.isNoexec(table, Path.of("/tmp/x/nats-server"))).isTrue();
-        assertThat(MountTable.isNoexec(table, Path.of("/tmp/a b/nats-server"))).isFalse();
-        assertThat(MountTable.isNoexec(table, Path.of("/tmpx/nats-server"))).isFalse();
-        assertThat(MountTable.isNoexec(table, Path.of("/srv/nats-server"))).isTrue();
     }
 
     @Test

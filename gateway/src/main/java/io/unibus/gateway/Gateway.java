@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,9 +42,13 @@ public final class Gateway implements AutoCloseable {
     private final GatewayContext context;
 
     /** Its threads end by themselves, so that a task that comes after the end still frees what it holds. */
-    private final ThreadPoolExecutor threads = poolOf(DaemonThreads.named("gateway-worker"));
-
-    private final ThreadPoolExecutor lightThreads = poolOf(LightThreads.named("gateway-write"));
+    private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_THREAD_LIFE.toSeconds(),
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            DaemonThreads.named("gateway-worker"));
 
     private final Set<GatewaySession> sessions = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<UnibusClient> client = new CompletableFuture<>();
@@ -55,18 +58,8 @@ public final class Gateway implements AutoCloseable {
     private final Object closeLock = new Object();
 
     private Gateway(String version) {
-        this.context =
-                new GatewayContext(version, this::client, threads, lightThreads, new LimitedExecutor(threads, WORKERS));
-    }
-
-    private static ThreadPoolExecutor poolOf(ThreadFactory factory) {
-        return new ThreadPoolExecutor(
-                0,
-                Integer.MAX_VALUE,
-                IDLE_THREAD_LIFE.toSeconds(),
-                TimeUnit.SECONDS,
-                new SynchronousQueue<>(),
-                factory);
+        this.context = new GatewayContext(
+                version, this::client, threads, LightThreads.or(threads), new LimitedExecutor(threads, WORKERS));
     }
 
     /**
@@ -212,7 +205,6 @@ public final class Gateway implements AutoCloseable {
             }
             sessions.forEach(GatewaySession::close);
             threads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
-            lightThreads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.unibus.node;
 
-import io.unibus.store.file.AtomicFile;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import io.unibus.store.thread.PeriodicService;
 import io.unibus.streams.keeper.NodeClock;
 import java.io.IOException;
@@ -56,7 +56,7 @@ final class ClockKeeper implements AutoCloseable {
         NodeClock.Memory memory = clock.memory();
         String text = memory.proven() + "\n" + memory.candidate() + "\n" + memory.served() + "\n";
         try {
-            AtomicFile.write(file, text.getBytes(StandardCharsets.UTF_8));
+            DurableFiles.rewritePrivate(file, text.getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) { // an older time only delays deletions
             log.debug("{} was not written: {}", file, e.getMessage());
         }

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Measures how long the parts of a start take, for the log and the benchmarks. Parts may overlap. Thread-safe. */
+/** Measures how long the parts of a start take, for the log. Parts may overlap. Thread-safe. */
 final class StartTimes {
     private final LongSupplier nanoTime;
     private final long begin;

@@ -332,7 +332,7 @@ final class HalfStoreIT {
     }
 
     private CommandRun run(String command) {
-        return CommandRun.of(command.replace("DIR", directory.toString()) + " --data-dir " + data);
+        return CommandRun.of(command.replace("DIR/", directory + "/") + " --data-dir " + data);
     }
 
     private CommandRun run(String command, ExitCode expected) {

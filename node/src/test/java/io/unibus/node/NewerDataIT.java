@@ -96,7 +96,7 @@ final class NewerDataIT {
     private void assertRefused(String command, String message, Path untouched) throws IOException {
         byte[] before = Files.readAllBytes(untouched);
 
-        CommandRun run = CommandRun.of(command.replace("DIR", directory.toString()));
+        CommandRun run = CommandRun.of(command.replace("DIR/", directory + "/"));
 
         assertThat(run.exitCode()).isNotZero();
         assertThat(run.err()).contains(message);

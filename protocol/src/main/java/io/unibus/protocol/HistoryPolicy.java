@@ -1,6 +1,7 @@
 package io.unibus.protocol;
 
 import java.time.Duration;
+import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -39,15 +40,20 @@ public record HistoryPolicy(Duration maxAge, long maxBytes) {
 
     /**
      * Parses an age: a whole number and its unit, {@code s} seconds, {@code m} minutes, {@code h} hours or {@code d}
-     * days of 24 hours, as in {@code 45s}, {@code 30m}, {@code 168h}, {@code 7d}.
+     * days of 24 hours, as in {@code 45s}, {@code 30m}, {@code 168h}, {@code 7d}. The form of ISO 8601, such
+     * as {@code PT5M}, is taken too.
      *
      * @throws MalformedException when it has another form; its range is checked by the constructor
      */
     public static Duration parseAge(String text) {
         Matcher form = AGE_FORM.matcher(text);
         if (!form.matches()) {
-            throw new MalformedException(
-                    "history", "max_age must be a whole number and s, m, h or d, like 45s, 30m, 168h or 7d");
+            try {
+                return Duration.parse(text);
+            } catch (DateTimeParseException e) {
+                throw new MalformedException(
+                        "history", "max_age must be a whole number and s, m, h or d, like 45s, 30m, 168h or 7d");
+            }
         }
         long unit = switch (form.group(2)) {
             case "s" -> 1;

@@ -90,7 +90,10 @@ public final class JsonObject {
     public Instant requiredInstant(String name) {
         String text = requiredString(name);
         try {
-            return TimeText.parse(text);
+            if (text.startsWith("+") || text.startsWith("-")) {
+                throw new DateTimeException("the year has other than four digits");
+            }
+            return Instant.parse(text);
         } catch (DateTimeException e) {
             throw wrongType(name, "a time like 2026-11-21T08:50:00Z");
         }

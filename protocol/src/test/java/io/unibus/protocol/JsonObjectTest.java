@@ -138,6 +138,16 @@ final class JsonObjectTest {
     }
 
     @Test
+    void timesKeepTheirText() {
+        for (String time : new String[] {"08:50:00Z", "08:50:00.010Z", "08:50:00.123456789Z"}) {
+            String text = "{\"t\":\"2026-11-21T" + time + "\"}";
+            assertThat(JsonWriter.object(json -> json.field("t", parse(text).requiredInstant("t"))))
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo(text);
+        }
+    }
+
+    @Test
     void numbersOutOfRangeAreMalformed() {
         assertThat(parse("{\"n\":9223372036854775807}").requiredLong("n")).isEqualTo(Long.MAX_VALUE);
         assertMalformed("", () -> parse("{\"n\":9223372036854775808}").requiredLong("n"));

@@ -90,13 +90,16 @@ public final class JoinResponder implements AutoCloseable {
     private long nextMark = timing.nanoTime().getAsLong();
     private int sizeAtMark;
     private @Nullable Newcomer admitted;
-    private @Nullable Long quorumSince;
+    private @Nullable Confirmation quorum;
 
     private record Subscribed(Connection connection, Dispatcher dispatcher) {}
 
     private record Request(boolean isEmpty, long at) {}
 
     private record Newcomer(String disk, long at) {}
+
+    /** A quorum that was confirmed by a check that began at a time, with the report of this node's server as the leader. */
+    private record Confirmation(ServerReport leader, long begun) {}
 
     private record Look(DiskRecord.Mark mark, Optional<Boolean> held, long at) {}
 
@@ -151,9 +154,9 @@ public final class JoinResponder implements AutoCloseable {
         }
         if (isAskedByNewcomers()) {
             long begun = timing.nanoTime().getAsLong();
-            boolean quorum = hasQuorum();
+            Optional<ServerReport> leader = leaderWithQuorum();
             synchronized (this) {
-                quorumSince = quorum ? Long.valueOf(begun) : null;
+                quorum = leader.map(report -> new Confirmation(report, begun)).orElse(null);
             }
         }
         conditions.update(newcomersWithoutQuorum());
@@ -231,15 +234,16 @@ public final class JoinResponder implements AutoCloseable {
     }
 
     /**
-     * Returns whether the cluster has a quorum: this node's server leads the meta group with a majority present, and
-     * every bucket accepts a write.
+     * Returns the report of this node's server if the cluster has a quorum: that server leads the meta group with a majority
+     * present, and every bucket accepts a write.
      */
-    private boolean hasQuorum() {
-        List<ServerReport> reports = servers.reports();
-        boolean leads = reports.stream()
+    private Optional<ServerReport> leaderWithQuorum() {
+        return servers.reports().stream()
                 .filter(report -> report.name().equals(ownName) && report.leadsMeta())
-                .anyMatch(report -> report.metaTolerance() >= 0);
-        return leads && Arrays.stream(Bucket.values()).allMatch(bucket -> buckets.confirm(bucket, CONFIRM_LIMIT));
+                .filter(report -> report.metaTolerance() >= 0)
+                .findFirst()
+                .filter(report ->
+                        Arrays.stream(Bucket.values()).allMatch(bucket -> buckets.confirm(bucket, CONFIRM_LIMIT)));
     }
 
     /**
@@ -296,7 +300,7 @@ public final class JoinResponder implements AutoCloseable {
 
     /**
      * Returns whether a node with an empty or old disk may join: a quorum must have committed a write since the node began to
-     * ask, so that its disk had no part in that quorum.
+     * ask, so that its disk had no part in that quorum. Nor may the next quorum depend on it.
      */
     private synchronized boolean admits(JoinClaim asking) {
         long now = timing.nanoTime().getAsLong();
@@ -307,8 +311,9 @@ public final class JoinResponder implements AutoCloseable {
                 || last.disk().equals(newcomer)
                 || timing.millisSince(last.at()) >= ADMISSION_INTERVAL_MILLIS;
         boolean admits = isNext
-                && quorumSince != null
-                && timing.millisSince(quorumSince) + STALE_PRESENCE_MILLIS <= asking.waitingMillis();
+                && quorum != null
+                && timing.millisSince(quorum.begun()) + STALE_PRESENCE_MILLIS <= asking.waitingMillis()
+                && !quorum.leader().wouldDependOn(asking.name());
         if (admits) {
             admitted = new Newcomer(newcomer, now);
         }

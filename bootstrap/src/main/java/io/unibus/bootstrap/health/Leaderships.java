@@ -1,14 +1,14 @@
 package io.unibus.bootstrap.health;
 
 import io.nats.client.Message;
-import io.nats.client.support.JsonParseException;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.SystemAccountMonitor;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.nats.ApiSubjects;
+import io.unibus.store.nats.ServerJson;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -77,14 +77,14 @@ public final class Leaderships {
                 for (Map.Entry<String, ReplicaGroup> stream : survey.streams().entrySet()) {
                     count += stepDown(
                             account.connection(),
-                            "$JS.API.STREAM.LEADER.STEPDOWN." + stream.getKey(),
+                            ApiSubjects.STEP_DOWN + stream.getKey(),
                             successor(own.get(), stream.getKey(), stream.getValue(), mayLead));
                 }
                 metaSuccessor = survey.meta().flatMap(group -> successor(own.get(), META, group, mayLead));
             }
             // The meta group goes last, since a server refuses the requests above while that group has no leader.
-            count += isJammed && count > 0 ? 0 : stepDown(system, "$JS.API.META.LEADER.STEPDOWN", metaSuccessor);
-        } catch (StoreException | IllegalStateException | JsonParseException e) {
+            count += isJammed && count > 0 ? 0 : stepDown(system, ApiSubjects.META_STEP_DOWN, metaSuccessor);
+        } catch (StoreException | IllegalStateException | IOException e) {
             log.debug("the server cannot be asked to step down", e);
         }
         return count;
@@ -126,12 +126,12 @@ public final class Leaderships {
     }
 
     private static int stepDown(ConnectionSource source, String subject, Optional<String> successor)
-            throws InterruptedException, JsonParseException {
+            throws InterruptedException, IOException {
         if (successor.isEmpty()) {
             return 0;
         }
         byte[] body = JsonWriter.object(json -> json.object("placement", to -> to.field("preferred", successor.get())));
         Message answer = source.connection().request(subject, body, LIMIT);
-        return answer != null && JsonValueUtils.readBoolean(JsonParser.parse(answer.getData()), "success") ? 1 : 0;
+        return answer != null && ServerJson.parse(answer.getData()).flag("success") ? 1 : 0;
     }
 }

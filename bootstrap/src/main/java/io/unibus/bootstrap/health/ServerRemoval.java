@@ -1,11 +1,6 @@
 package io.unibus.bootstrap.health;
 
 import io.nats.client.Connection;
-import io.nats.client.Message;
-import io.nats.client.support.JsonParseException;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.bootstrap.BucketAdmin;
 import io.unibus.bootstrap.DiskRecord;
 import io.unibus.bootstrap.PeerId;
@@ -21,6 +16,9 @@ import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.nats.AnswerCode;
+import io.unibus.store.nats.ApiAnswer;
+import io.unibus.store.nats.ApiSubjects;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -30,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,8 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class ServerRemoval {
     private static final Logger log = LoggerFactory.getLogger(ServerRemoval.class);
 
-    private static final String REMOVE = "$JS.API.SERVER.REMOVE";
-    private static final int NOT_A_MEMBER = 10044;
     private static final Duration LIMIT = Duration.ofSeconds(2);
     private static final int ATTEMPTS = 3;
     /** Together they outlast an election, and several of the heartbeats at which a leader admits a server. */
@@ -82,7 +77,7 @@ public final class ServerRemoval {
                         new QuorumUnconfirmedException("a bucket accepts no write, so no server can be removed", null));
         Connection connection = system.connection();
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-            Optional<JsonValue> answer = request(connection, PeerId.of(name));
+            Optional<ApiAnswer> answer = request(connection, PeerId.of(name));
             if (answer.isPresent() && isRemoved(answer.get(), attempt > 1)) {
                 log.info("server {} was removed from the cluster", name);
                 record(name, before);
@@ -106,7 +101,7 @@ public final class ServerRemoval {
     public void leave(String ownName) {
         try {
             if (inRounds(() -> request(system.connection(), PeerId.of(ownName))
-                            .filter(answer -> JsonValueUtils.readBoolean(answer, "success")))
+                            .filter(answer -> answer.json().flag("success")))
                     .isPresent()) {
                 log.info("the other servers had admitted this removed one again, and it has left them");
             }
@@ -177,31 +172,31 @@ public final class ServerRemoval {
     }
 
     /** @param repeated whether an earlier request may have removed it */
-    private static boolean isRemoved(JsonValue answer, boolean repeated) {
-        if (JsonValueUtils.readBoolean(answer, "success")) {
+    private static boolean isRemoved(ApiAnswer answer, boolean repeated) {
+        if (answer.json().flag("success")) {
             return true;
         }
-        JsonValue error = JsonValueUtils.readObject(answer, "error");
         if (repeated) { // any other refusal leaves open what became of the earlier request
-            return JsonValueUtils.readInteger(error, "err_code", 0) == NOT_A_MEMBER;
+            return answer.code() == AnswerCode.NOT_A_MEMBER;
         }
         throw new StoreUnavailableException(
-                "the servers did not remove it: " + JsonValueUtils.readString(error, "description", "without a reason"),
+                "the servers did not remove it: "
+                        + (answer.problem().isEmpty() ? "without a reason" : answer.problem()),
                 null);
     }
 
-    private static Optional<JsonValue> request(Connection connection, String id) {
+    private static Optional<ApiAnswer> request(Connection connection, String id) {
         byte[] body = JsonWriter.object(json -> {
             json.field("peer", "");
             json.field("peer_id", id);
         });
         try {
-            @Nullable Message answer = connection.request(REMOVE, body, LIMIT);
-            return answer == null ? Optional.empty() : Optional.of(JsonParser.parse(answer.getData()));
+            return ApiAnswer.request(connection, ApiSubjects.REMOVE_SERVER, body, LIMIT)
+                    .filter(answer -> answer.code() != AnswerCode.NOT_JSON);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new OutcomeUnknownException("interrupted while a server was being removed", e);
-        } catch (IllegalStateException | JsonParseException e) {
+        } catch (IllegalStateException e) {
             log.debug("no answer to the removal of a server", e);
             return Optional.empty();
         }

@@ -1,6 +1,6 @@
 package io.unibus.cli.archive;
 
-import io.unibus.client.internal.host.FileAccess;
+import io.unibus.protocol.internal.disk.FileAccess;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStreamWriter;

@@ -4,8 +4,8 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.internal.inspect.JobStory;
 import io.unibus.client.internal.inspect.StoryFeed;
-import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.gateway.view.FileViews;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -120,7 +120,7 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
     /** Returns the cursor in the bookmark, unless that belongs to another last line. A new bookmark claims the file for this command. */
     private Optional<String> readBookmark() throws IOException {
         if (!Files.exists(bookmark)) {
-            DurableFiles.replace(bookmark, new byte[0]);
+            DurableFiles.rewritePrivate(bookmark, new byte[0]);
         }
         String text = Files.readString(bookmark, StandardCharsets.ISO_8859_1);
         List<String> lines = text.replace(BOM, "").stripTrailing().lines().toList();
@@ -168,7 +168,8 @@ public final class ArchiveFile implements StorySink, AutoCloseable {
                 while (!channel.confirm()) {
                     reopen();
                 }
-                DurableFiles.replace(bookmark, (ofLastLine + "\n" + cursor + "\n").getBytes(StandardCharsets.UTF_8));
+                DurableFiles.rewritePrivate(
+                        bookmark, (ofLastLine + "\n" + cursor + "\n").getBytes(StandardCharsets.UTF_8));
                 flushed = cursor;
             }
         } catch (IOException e) {

@@ -6,10 +6,11 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
-import io.unibus.client.internal.host.FileAccess;
-import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.gateway.loopback.BearerToken;
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.FileAccess;
 import io.unibus.protocol.internal.text.SavedText;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -37,6 +38,8 @@ public final class TokenFile {
             return new BearerToken(SavedText.unquote(SavedText.strip(SavedText.decode(content, MAX_BYTES))));
         } catch (IllegalArgumentException e) {
             throw unusable(file, e.getMessage() + "; remove the file to get a new one");
+        } catch (UnclearTextException e) {
+            throw unusable(file, e.reason());
         } catch (NoSuchFileException e) {
             throw unusable(file, "its directory does not exist, or it is a link to nothing; name another file");
         } catch (AccessDeniedException e) {

@@ -134,7 +134,7 @@ final class JobOptions {
         @Override
         public IfBusy convert(String text) {
             return Stream.of(IfBusy.values())
-                    .filter(choice -> JsonViews.word(choice).equals(text.strip()))
+                    .filter(choice -> JsonViews.word(choice).equalsIgnoreCase(text.strip()))
                     .findAny()
                     .orElseThrow(
                             () -> new TypeConversionException("it must be wait, skip or replace, not '" + text + "'"));

@@ -1,5 +1,7 @@
 package io.unibus.cli.job;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.cli.peer.TextInput;
 import io.unibus.cli.program.ExitCode;
@@ -7,6 +9,8 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.LineInput;
 import io.unibus.gateway.thread.DaemonThreads;
+import io.unibus.protocol.internal.text.SavedText;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -22,7 +26,7 @@ final class LineBatches implements AutoCloseable {
     private static final int MAX_LINES = 1_000;
     private static final int MAX_BYTES = 2 << 20;
 
-    /** A line that is not empty, with its number in the input. */
+    /** A line that is not blank, with its number in the input. */
     @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
     record NumberedLine(long number, byte[] bytes) {}
 
@@ -68,18 +72,21 @@ final class LineBatches implements AutoCloseable {
     }
 
     private void read(InputStream input) {
+        long number = 1;
         try {
             LineInput text = new LineInput(TextInput.openLines(input), JobRequest.MAX_BYTES);
-            long number = 1;
             Optional<LineInput.Line> line = text.nextText();
             for (; line.isPresent() && !line.get().isTooLong(); line = text.nextText(), number++) {
-                if (line.get().bytes().length > 0) {
-                    add(new NumberedLine(number, line.get().bytes()));
+                String content = TextInput.textOf(line.get().bytes());
+                if (!SavedText.strip(content).isEmpty()) {
+                    add(new NumberedLine(number, content.getBytes(UTF_8)));
                 }
             }
             failure = line.isEmpty()
                     ? null
                     : new FatalException(ExitCode.USAGE, "line " + number + " is too long; " + JobOptions.TOO_LONG);
+        } catch (UnclearTextException e) {
+            failure = new FatalException(ExitCode.USAGE, "line " + number + " of standard input: " + e.reason(), e);
         } catch (IOException e) {
             failure = JobOptions.unreadable(e);
         } catch (InterruptedException e) {

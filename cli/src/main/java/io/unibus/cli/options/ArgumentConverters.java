@@ -14,6 +14,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -60,7 +61,7 @@ public final class ArgumentConverters {
     public static final class ToStartPosition implements ITypeConverter<StartPosition> {
         @Override
         public StartPosition convert(String text) {
-            return text.equals("saved") ? StartPosition.SAVED : parseStart(text, "now, saved, all");
+            return text.equalsIgnoreCase("saved") ? StartPosition.SAVED : parseStart(text, "now, saved, all");
         }
     }
 
@@ -185,7 +186,7 @@ public final class ArgumentConverters {
     }
 
     private static StartPosition parseStart(String text, String words) {
-        return switch (text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "now" -> StartPosition.NOW;
             case "all" -> StartPosition.ALL;
             default ->

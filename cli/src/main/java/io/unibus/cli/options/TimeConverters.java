@@ -28,7 +28,7 @@ public final class TimeConverters {
     }
 
     public static final class ToRate implements ITypeConverter<StartRate> {
-        private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\h*/\\h*([\\d.]*)(.+)");
+        private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\h*/\\h*([\\d.Pp]*)(.+)");
 
         @Override
         public StartRate convert(String text) {

@@ -1,6 +1,7 @@
 package io.unibus.cli.options;
 
 import io.unibus.client.UnibusClientBuilder;
+import java.util.Locale;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -33,7 +34,7 @@ final class TransportOption {
     private static final class ToTransport implements ITypeConverter<Transport> {
         @Override
         public Transport convert(String text) {
-            return switch (text) {
+            return switch (text.toLowerCase(Locale.ROOT)) {
                 case "auto", "" -> Transport.AUTO;
                 case "nats" -> Transport.NATS;
                 case "websocket" -> Transport.WEBSOCKET;

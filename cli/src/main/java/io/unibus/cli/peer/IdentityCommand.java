@@ -19,8 +19,7 @@ public final class IdentityCommand extends BaseCommand {
     @Command(
             name = "new",
             description = "Create an identity, write its seed to the new file FILE (mode 0600), and print its endpoint."
-                    + " Do not use the identity of an admin in other NATS clients: they sign whatever a"
-                    + " server sends them.",
+                    + " Give another NATS client an identity of its own: it signs whatever a server sends it.",
             footer = {"", "Example:", "  unibus identity new alice.seed"})
     static final class New extends BaseCommand {
         @Parameters(

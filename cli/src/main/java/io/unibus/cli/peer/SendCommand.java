@@ -1,5 +1,6 @@
 package io.unibus.cli.peer;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.unibus.cli.options.ArgumentConverters;
@@ -16,12 +17,14 @@ import io.unibus.gateway.json.LineInput;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -50,6 +53,7 @@ import picocli.CommandLine.Parameters;
             "  unibus listen --json --until-end old | unibus send --json new"
         })
 public final class SendCommand extends PeerCommand {
+    private static final Pattern UTF_16_MARK = Pattern.compile("\\xff\\xfe|\\xfe\\xff");
     private static final String TOO_LONG =
             "a message has at most " + FrameMessage.MAX_BYTES + " bytes: send it in parts, or with `unibus file put`";
 
@@ -88,6 +92,8 @@ public final class SendCommand extends PeerCommand {
 
     @Mixin
     private final RekeyOption rekeys = new RekeyOption();
+
+    private boolean hasToldOfEncoding;
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
@@ -154,8 +160,8 @@ public final class SendCommand extends PeerCommand {
             for (Optional<LineInput.Line> line = next(lines); line.isPresent(); line = next(lines)) {
                 number++;
                 try {
-                    send(number, line.get(), room, receipts);
-                } catch (MalformedException e) {
+                    send(number, line.get(), room, receipts, notices);
+                } catch (MalformedException | UnclearTextException e) {
                     notices.tell("line " + number + " is not sent: " + e.getMessage());
                     refused++;
                 }
@@ -171,18 +177,36 @@ public final class SendCommand extends PeerCommand {
         }
     }
 
-    private void send(long number, LineInput.Line line, BusRoom room, ReceiptQueue receipts) {
+    private void send(long number, LineInput.Line line, BusRoom room, ReceiptQueue receipts, StderrNotices notices)
+            throws UnclearTextException {
         if (line.isTooLong()) {
             throw new MalformedException("message", "it is too long; " + TOO_LONG);
         }
+        byte[] bytes = readsText() ? checked(number, line.bytes(), notices) : line.bytes();
         if (!json) {
-            receipts.add(number, room.publish(typeOr(MessageType.TEXT), line.bytes()));
-            return;
-        }
-        byte[] object = TextInput.withoutMark(line.bytes());
-        if (!new String(object, UTF_8).isBlank()) {
-            FrameMessage message = MessageJson.read(object, Optional.ofNullable(type));
+            receipts.add(number, room.publish(typeOr(MessageType.TEXT), bytes));
+        } else if (!new String(bytes, UTF_8).isBlank()) {
+            FrameMessage message = MessageJson.read(bytes, Optional.ofNullable(type));
             receipts.add(number, room.publish(message.type(), message.bytes()));
+        }
+    }
+
+    /** Returns a line without its mark. Stray bytes, as logs have them, pass with one notice; the NULs of UTF-16 do not. */
+    private byte[] checked(long number, byte[] line, StderrNotices notices) throws UnclearTextException {
+        try {
+            return TextInput.textOf(line).getBytes(UTF_8);
+        } catch (UnclearTextException e) {
+            if (number == 1 && UTF_16_MARK.matcher(new String(line, ISO_8859_1)).lookingAt()) {
+                throw new FatalException(ExitCode.USAGE, "line 1 is not sent, nor any other: " + e.reason(), e);
+            }
+            if (json || new String(line, UTF_8).indexOf('\0') >= 0) {
+                throw e;
+            }
+            if (!hasToldOfEncoding) {
+                notices.tell("line " + number + " is sent unchanged, but " + e.reason());
+                hasToldOfEncoding = true;
+            }
+            return line;
         }
     }
 
@@ -194,12 +218,14 @@ public final class SendCommand extends PeerCommand {
         }
     }
 
-    /** Returns standard input. Lines of any type other than plain text keep their exact bytes. */
+    /** Returns whether the lines are text. Those of any other type keep their exact bytes. */
+    private boolean readsText() {
+        return json || typeOr(MessageType.TEXT).equals(MessageType.TEXT);
+    }
+
     private InputStream input() {
         try {
-            return json || typeOr(MessageType.TEXT).equals(MessageType.TEXT)
-                    ? TextInput.openLines(InheritedInput.open())
-                    : InheritedInput.open();
+            return readsText() ? TextInput.openLines(InheritedInput.open()) : InheritedInput.open();
         } catch (IOException e) {
             throw unreadable(e);
         }

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
             "",
             "An HTTP port refuses a foreign Host or Origin, and --token-file keeps other local users out.",
             "",
-            "A TCP port checks no token, Host or Origin: every user of this machine can use it, and a web page can send to it."
+            "A TCP port refuses the web pages of other hosts, but checks no token: every user of this machine can use it."
         },
         footer = {
             "",
@@ -90,6 +90,11 @@ final class PortConnectCommand extends BusRoomCommand {
             names = "--balance",
             description = "HTTP only: spread requests over all instances, and wait for a free slot.")
     private boolean balances;
+
+    @Option(
+            names = "--any-origin",
+            description = "TCP only: admit HTTP requests with any Host or Origin, and so those of any web page.")
+    private boolean admitsAnyOrigin;
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
@@ -154,6 +159,12 @@ final class PortConnectCommand extends BusRoomCommand {
                     name + " is a TCP port, which takes neither --token-file nor --balance:"
                             + " leave them out, or have the server exposed by its http:// URL");
         }
+        if (form != PortService.Form.TCP && admitsAnyOrigin) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    name
+                            + " is an HTTP port, which always checks Host and Origin: leave out --any-origin, or have the server exposed by HOST:PORT");
+        }
         if (form == PortService.Form.A2A && balances) {
             throw new ParameterException(
                     spec.commandLine(),
@@ -176,10 +187,9 @@ final class PortConnectCommand extends BusRoomCommand {
 
     private void overTcp(UnibusClient bus, RemotePort port, LoopbackAddress address, StderrNotices notices)
             throws IOException {
-        try (TcpListener listener = TcpListener.start(address, port, notices::tell)) {
-            notices.tell(
-                    name
-                            + " is a TCP port, which checks no token, Host or Origin: every user of this machine can use it, and a web page can send to it");
+        try (TcpListener listener = TcpListener.start(address, port, admitsAnyOrigin, notices::tell)) {
+            notices.tell(name + " is a TCP port, which checks no token: every user of this machine can use it"
+                    + (admitsAnyOrigin ? ", and any web page can send to it" : ""));
             serve(bus, listener.address(), notices);
         }
     }

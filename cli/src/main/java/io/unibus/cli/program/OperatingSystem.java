@@ -1,6 +1,6 @@
 package io.unibus.cli.program;
 
-import io.unibus.client.internal.host.HostSystem;
+import io.unibus.protocol.internal.disk.HostSystem;
 import java.nio.file.Path;
 import java.util.Optional;
 

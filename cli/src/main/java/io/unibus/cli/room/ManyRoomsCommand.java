@@ -88,6 +88,9 @@ abstract class ManyRoomsCommand extends RoomSubcommand {
     /** Runs after the last of many rooms, unless one has failed. */
     void conclude(List<RoomResult> results, ControlPlaneClient client) {}
 
+    /** Runs after the command has succeeded, when the state directory is closed again. */
+    void reportConsequences() {}
+
     final boolean isPattern() {
         return name.contains(SubjectPattern.ALL);
     }
@@ -200,6 +203,7 @@ abstract class ManyRoomsCommand extends RoomSubcommand {
     protected final void afterwards() {
         if (!isDryRun) {
             super.afterwards();
+            reportConsequences();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.unibus.cli.trust;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.internal.host.SavedCertificates;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.NoSuchFileException;
@@ -72,6 +73,9 @@ public final class TrustedCa extends ServerTrust {
             return store;
         } catch (CertificateException e) {
             throw unusable(file, "it does not hold certificates as PEM", e);
+        } catch (UnclearTextException e) {
+            throw new FatalException(
+                    ExitCode.CONFIGURATION, "the certificate " + file + " cannot be used: " + e.getMessage(), e);
         } catch (NoSuchFileException e) {
             throw unusable(file, "there is no such file", e);
         } catch (IOException e) {

@@ -7,10 +7,13 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses a duration as people type it, such as {@code 90s}, {@code 1h30m}, {@code 1.5h} or {@code 5 min}. */
+/** Parses a duration as people type it, such as {@code 90s}, {@code 1h30m}, {@code 5 min} or {@code PT5M}. */
 public final class TypedDuration {
     private static final Pattern PART = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)\\h*([a-z]+)\\h*");
-    private static final Pattern CALENDAR_UNIT = Pattern.compile("[\\d.]+\\h*(M|(?i:mo|months?|y|years?))");
+    private static final Pattern CALENDAR_UNIT =
+            Pattern.compile("[\\d.]+\\h*(M|(?i:mo|months?|y|years?))|(?i:P[\\d.]+[YM].*)");
+    /** The form of ISO 8601, which is the other one once its P and T are gone. */
+    private static final Pattern ISO = Pattern.compile("p((?:[\\d.]+[wd]){0,2})(?:t((?:[\\d.]+[hms]){1,3}))?");
 
     private TypedDuration() {}
 
@@ -24,7 +27,9 @@ public final class TypedDuration {
             throw new IllegalArgumentException(
                     "months and years have no fixed length: write d for days, or m for minutes");
         }
-        Matcher part = PART.matcher(text.strip().toLowerCase(Locale.ROOT));
+        String lower = text.strip().toLowerCase(Locale.ROOT);
+        Matcher iso = ISO.matcher(lower);
+        Matcher part = PART.matcher(iso.matches() ? iso.replaceFirst("$1$2") : lower);
         BigDecimal millis = BigDecimal.ZERO;
         long previousUnit = Long.MAX_VALUE;
         do {

@@ -11,6 +11,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +58,18 @@ final class ArchiveFileTest {
         }
         Files.writeString(path, first + "{\"id\":\"" + "x".repeat(200_000));
         assertThat(run(file -> {})).contains("a");
+    }
+
+    @Test
+    void onlyTheUserCanReadTheArchiveAndItsBookmark() throws IOException {
+        run(file -> {
+            file.skipped(GAP, "a");
+            file.flush("after a");
+        });
+
+        for (Path each : List.of(path, path.resolveSibling("jobs.jsonl.cursor"))) {
+            assertThat(Files.getPosixFilePermissions(each)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        }
     }
 
     @Test

@@ -2,11 +2,20 @@ package io.unibus.cli.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.cli.job.selection.PhaseArguments;
 import io.unibus.cli.value.StateArgument;
+import io.unibus.client.job.JobPhase;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ArgumentConvertersTest {
+    @Test
+    void choicesAreTakenInAnyCase() {
+        assertThat(new ArgumentConverters.ToStartPosition().convert("Saved")).isSameAs(StartPosition.SAVED);
+        assertThat(new ArgumentConverters.ToFirstStart().convert("ALL")).isSameAs(StartPosition.ALL);
+        assertThat(new PhaseArguments().convert("FAILED")).isEqualTo(JobPhase.FAILED);
+    }
+
     @Test
     void stateThatMayBeAFilterIsDoubted() {
         for (String text :

@@ -53,6 +53,7 @@ final class TimeConvertersTest {
         "100/min, 100, PT1M",
         "5 / 1h30m, 5, PT90M",
         "500/15m, 500, PT15M",
+        "10/PT5M, 10, PT5M",
         "1/250ms, 1, PT0.25S"
     })
     void rateHasStartsAndAPeriod(String text, int starts, Duration period) {
@@ -66,6 +67,10 @@ final class TimeConvertersTest {
         "1w, P7D",
         "1.5H, PT90M",
         "2 days 1 hour, PT49H",
+        "PT5M, PT5M",
+        "P1DT1H30M, PT25H30M",
+        "pt0.5s, PT0.5S",
+        "P2W, P14D",
         "0s, PT0S",
         "1s5ms, PT1.005S"
     })
@@ -74,13 +79,34 @@ final class TimeConvertersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1M, months", "1y, years", "0.5ms, milliseconds", "1h30, like", "1m1h, like", "-1s, like", "'', like"})
+    @CsvSource({
+        "1M, months",
+        "1y, years",
+        "P5M, months",
+        "P1Y2D, years",
+        "P, like",
+        "P1DT, like",
+        "P1H, like",
+        "PT-5M, like",
+        "0.5ms, milliseconds",
+        "1h30, like",
+        "1m1h, like",
+        "-1s, like",
+        "'', like"
+    })
     void refusedDurationNamesItsCause(String text, String cause) {
         assertThatThrownBy(() -> new TimeConverters.ToDuration().convert(text)).hasMessageContaining(cause);
     }
 
     @ParameterizedTest
-    @CsvSource({"utc, UTC", "europe/berlin, Europe/Berlin", "+0100, +01:00"})
+    @CsvSource({
+        "utc, UTC",
+        "europe/berlin, Europe/Berlin",
+        "+0100, +01:00",
+        "UTC+5:30, UTC+05:30",
+        "gmt-3:30, GMT-03:30",
+        "+5:45, +05:45"
+    })
     void zoneGetsItsCanonicalName(String text, String id) {
         assertThat(new TimeConverters.ToZone().convert(text).getId()).isEqualTo(id);
     }

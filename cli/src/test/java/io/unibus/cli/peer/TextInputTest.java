@@ -9,46 +9,33 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
-import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class TextInputTest {
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void textAfterAMarkBecomesUtf8(String charset) throws IOException {
-        String text = "K\u00f6ln\ud83d\ude00\n".repeat(20_000);
-
-        assertThat(read(("\ufeff" + text).getBytes(charset))).isEqualTo(text.getBytes(UTF_8));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", "ff", "efbb", "efbb0a61", "61006200", "61efbbbf"})
-    void bytesWithoutAMarkStayAsTheyAre(String hex) throws IOException {
-        assertThat(read(HexFormat.of().parseHex(hex))).asHexString().isEqualToIgnoringCase(hex);
-    }
-
     @Test
-    void brokenUtf16IsRefused() {
+    void onlyALeadingMarkIsDropped() throws IOException {
+        assertThat(TextInput.textOf("\ufeffK\u00f6ln\ufeff\r\ufffd".getBytes(UTF_8)))
+                .isEqualTo("K\u00f6ln\ufeff\r\ufffd");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "ISO-8859-1"})
+    void otherEncodingsAreRefused(String charset) {
         assertThatIOException()
-                .isThrownBy(() -> read(HexFormat.of().parseHex("fffe610062")))
+                .isThrownBy(() -> TextInput.textOf("K\u00f6ln".getBytes(charset)))
                 .withMessageContaining("save it as UTF-8");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16"})
-    void lineIsReadBeforeMoreArrives(String charset) throws IOException {
+    @Test
+    void lineIsReadBeforeMoreArrives() throws IOException {
         try (PipedOutputStream writer = new PipedOutputStream();
                 PipedInputStream pipe = new PipedInputStream(writer)) {
-            writer.write("\n".getBytes(charset));
+            writer.write('\n');
 
             assertThat(new LineInput(TextInput.openLines(pipe), 9).nextText()).isPresent();
         }
-    }
-
-    private static byte[] read(byte[] bytes) throws IOException {
-        return TextInput.open(new ByteArrayInputStream(bytes)).readAllBytes();
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.unibus.client.file;
 
-import io.unibus.client.internal.host.HostSystem;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.internal.disk.HostSystem;
 import java.time.Instant;
 import java.util.Optional;
 

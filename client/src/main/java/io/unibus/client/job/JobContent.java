@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 
 /** The content of a job or of a result. One of more than its inline limit is stored as a file. Immutable. */
 public final class JobContent {
+    private static final long MAX_WHOLE_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 4, 1 << 30);
 
     private final MessageType type;
     private final long size;
@@ -86,7 +87,7 @@ public final class JobContent {
      * @throws CallException {@code too-large} when they would fill more than a quarter of the heap
      */
     public byte[] bytes() {
-        if (size > Math.min(Runtime.getRuntime().maxMemory() / 4, 1 << 30)) {
+        if (size > MAX_WHOLE_BYTES) {
             throw new CallException(
                     CallException.TOO_LARGE,
                     "the content has " + size + " bytes, too many for this program's memory: read it as a stream");

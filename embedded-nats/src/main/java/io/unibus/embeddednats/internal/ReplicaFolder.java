@@ -27,6 +27,9 @@ public record ReplicaFolder(Path path, String stream, boolean isRaft) {
     public static final String META = "_meta_";
 
     private static final Pattern SNAPSHOT = Pattern.compile("snap\\.\\d+\\.\\d+");
+
+    // A description may be damaged. A search still finds a field after a lost quote or brace, where a JSON parser gives
+    // up.
     private static final Pattern STREAM_OF_GROUP = Pattern.compile("\"stream\":\"([-\\w]+)\"");
     private static final Pattern REPLICAS = Pattern.compile("\"num_replicas\":([1-5]),");
     private static final String DESCRIPTION = "meta.inf";

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import io.unibus.protocol.internal.json.JsonTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +20,7 @@ final class JsonCodec {
     private static final int MAX_VALUES = 500_000;
 
     private static final JsonFactory FACTORY = JsonFactory.builder()
+            .recyclerPool(JsonRecyclerPools.newBoundedPool(16)) // not by thread, since a virtual one serves one request
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -76,7 +78,7 @@ final class JsonCodec {
             generator.writeString(text.value());
         } else if (value instanceof JsonMap object) {
             generator.writeStartObject();
-            for (Map.Entry<String, Json> field : object.fields().entrySet()) {
+            for (Map.Entry<String, Json> field : object.entries()) {
                 generator.writeFieldName(field.getKey());
                 write(field.getValue(), generator);
             }

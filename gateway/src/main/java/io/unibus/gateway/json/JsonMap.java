@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * MalformedJsonException} for a value of another type.
  */
 public final class JsonMap implements Json {
-    static final JsonMap EMPTY = new JsonMap(new FewFields(List.of()));
+    static final JsonMap EMPTY = new JsonMap(FewFields.NONE);
 
     private final Map<String, Json> fields;
 
@@ -30,6 +31,11 @@ public final class JsonMap implements Json {
 
     public Map<String, Json> fields() {
         return Collections.unmodifiableMap(fields);
+    }
+
+    /** Returns the fields without a guard against changes. */
+    Set<Map.Entry<String, Json>> entries() {
+        return fields.entrySet();
     }
 
     /** Returns a copy in which a field is added or replaced. */
@@ -61,6 +67,13 @@ public final class JsonMap implements Json {
 
     /** Returns a copy with all fields of another object. */
     public JsonMap withAll(JsonMap other) {
+        if (fields instanceof FewFields && other.fields instanceof FewFields) {
+            JsonMap all = this;
+            for (Map.Entry<String, Json> field : other.entries()) {
+                all = all.with(field.getKey(), field.getValue());
+            }
+            return all;
+        }
         Map<String, Json> copy = new LinkedHashMap<>(fields);
         copy.putAll(other.fields);
         return new JsonMap(copy);
@@ -115,7 +128,10 @@ public final class JsonMap implements Json {
     }
 
     private <T> Optional<T> typed(String name, Class<T> type, String description) {
-        return get(name).filter(value -> !(value instanceof Null)).map(value -> as(value, type, name, description));
+        Json value = fields.get(name);
+        return value == null || value instanceof Null
+                ? Optional.empty()
+                : Optional.of(as(value, type, name, description));
     }
 
     private static <T> T as(Json value, Class<T> type, String name, String description) {

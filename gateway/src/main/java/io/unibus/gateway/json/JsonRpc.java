@@ -12,7 +12,8 @@ public final class JsonRpc {
     public static final int METHOD_NOT_FOUND = -32601;
     public static final int INVALID_PARAMS = -32602;
 
-    private static final JsonMap MESSAGE = Json.object().with("jsonrpc", "2.0");
+    private static final Json VERSION = Json.of("2.0");
+    private static final JsonMap MESSAGE = Json.object().with("jsonrpc", VERSION);
 
     private JsonRpc() {}
 
@@ -43,8 +44,8 @@ public final class JsonRpc {
 
     /** Returns the method of a message; empty unless it is of this version, and has no id or a valid one. */
     public static Optional<String> methodOf(JsonMap message, Predicate<Json> isValidId) {
-        return message.get("jsonrpc").equals(MESSAGE.get("jsonrpc"))
-                        && message.get("id").stream().allMatch(isValidId)
+        return VERSION.equals(message.get("jsonrpc").orElse(Json.NULL))
+                        && message.get("id").map(isValidId::test).orElse(true)
                         && message.get("method").orElse(Json.NULL) instanceof Json.Text method
                 ? Optional.of(method.value())
                 : Optional.empty();

@@ -40,13 +40,17 @@ public final class LoopbackAddress {
     }
 
     /** Returns whether {@code HOST} or {@code HOST:PORT} names this machine, whatever a resolver says. */
-    static boolean isLoopback(String authority) {
+    public static boolean isLoopback(String authority) {
         Matcher parts = AUTHORITY.matcher(authority.toLowerCase(Locale.ROOT));
         return parts.matches() && LOOPBACK.matcher(parts.group(1)).matches();
     }
 
     public InetSocketAddress socketAddress() throws UnknownHostException {
         return new InetSocketAddress(InetAddress.getByName(host.equals("localhost") ? "127.0.0.1" : host), port);
+    }
+
+    public int port() {
+        return port;
     }
 
     public LoopbackAddress withPort(int actual) {

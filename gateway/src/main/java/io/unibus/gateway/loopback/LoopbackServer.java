@@ -4,6 +4,7 @@ import io.undertow.UndertowOptions;
 import io.undertow.server.DefaultByteBufferPool;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpOpenListener;
+import io.undertow.server.protocol.http.HttpServerConnection;
 import io.undertow.util.Headers;
 import io.undertow.util.SameThreadExecutor;
 import io.unibus.gateway.thread.DaemonThreads;
@@ -95,7 +96,9 @@ public final class LoopbackServer implements AutoCloseable {
                 new HttpOpenListener(new DefaultByteBufferPool(false, BUFFER_BYTES, -1, 0), httpOptions(limits));
         http.setRootHandler(request -> request.dispatch(SameThreadExecutor.INSTANCE, () -> dispatch(request)));
         this.listener = io.createStreamConnectionServer(
-                address.socketAddress(), ChannelListeners.openListenerAdapter(http), socketOptions(limits));
+                address.socketAddress(),
+                ChannelListeners.openListenerAdapter(connection -> accept(connection, http)),
+                socketOptions(limits));
         this.address = address.withPort(
                 listener.getLocalAddress(InetSocketAddress.class).getPort());
     }
@@ -151,7 +154,27 @@ public final class LoopbackServer implements AutoCloseable {
         return "http://" + address;
     }
 
+    private static void accept(StreamConnection connection, HttpOpenListener http) {
+        HeadErrorConduit.install(
+                connection,
+                "32 KiB, 200 fields and 1,000 parameters",
+                detail -> new HttpProblem(400, "invalid-request", detail).document());
+        http.handleEvent(connection);
+    }
+
+    /** Leaves a handler's answer alone, since it may relay any bytes. */
+    private static void exemptFromHeadErrors(HttpServerExchange request) {
+        HeadErrorConduit headErrors =
+                (HeadErrorConduit) ((HttpServerConnection) request.getConnection()).getOriginalSinkConduit();
+        headErrors.switchOff();
+        request.addExchangeCompleteListener((ended, next) -> {
+            headErrors.switchOn();
+            next.proceed();
+        });
+    }
+
     private void dispatch(HttpServerExchange request) {
+        exemptFromHeadErrors(request);
         try {
             threads.execute(() -> serve(new Exchange(request, limits)));
         } catch (RejectedExecutionException e) {

@@ -45,7 +45,7 @@ final class MessageOperations {
             Runnable open;
             try {
                 tellStart(request, params, () -> startPosition(room, start));
-                open = new HistoryFollower(request, room, params).follow(start);
+                open = new HistorySubscription(request, room, params).follow(start);
             } finally {
                 free.ifPresent(request::onEnd); // after the subscription has saved its position
             }

@@ -33,7 +33,9 @@ final class Params {
     static Optional<Long> within(JsonMap params, String name, long least, long most) {
         Optional<Long> number = params.integer(name);
         if (number.filter(value -> value < least || value > most).isPresent()) {
-            throw GatewayException.invalidParams("the field " + name + " must be from " + least + " to " + most);
+            boolean hasNoOwnLimit = most == Integer.MAX_VALUE && number.orElseThrow() < least;
+            String range = hasNoOwnLimit ? "at least " + least : "from " + least + " to " + most;
+            throw GatewayException.invalidParams("the field " + name + " must be " + range);
         }
         return number;
     }

@@ -6,6 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** Waits for a program to start the handlers of one service, and notices when it is stuck. Thread-safe. */
 final class StartWatch {
@@ -29,8 +30,9 @@ final class StartWatch {
         signsOfLife.incrementAndGet();
     }
 
-    /** Returns false if the program has given no sign of life for too long, and true at the event. */
-    boolean await(CompletableFuture<?> event, boolean needsDownload) throws InterruptedException, ExecutionException {
+    /** Returns false if the program has given no sign of life for too long, and true at the event or soon after the start. */
+    boolean await(CompletableFuture<?> event, BooleanSupplier hasStarted, boolean needsDownload)
+            throws InterruptedException, ExecutionException {
         long seen = signsOfLife.get();
         int quietPolls = 0;
         do {
@@ -38,6 +40,9 @@ final class StartWatch {
                 event.get(pollNanos, TimeUnit.NANOSECONDS);
                 return true;
             } catch (TimeoutException e) {
+                if (hasStarted.getAsBoolean()) {
+                    return true;
+                }
                 long now = signsOfLife.get();
                 quietPolls = now == seen ? quietPolls + 1 : 0;
                 seen = now;

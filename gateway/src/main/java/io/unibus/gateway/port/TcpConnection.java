@@ -11,6 +11,7 @@ import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -47,12 +48,16 @@ final class TcpConnection implements AutoCloseable {
      * Copies until both directions have ended. The owner ends the call afterwards, and closes this connection if the call fails.
      *
      * @param finish ends this side's direction of the call
+     * @param guard inspects the first bytes from the socket
      * @throws IOException when the connection has not ended in order
      */
-    void relay(CallStream call, Runnable finish) throws IOException, InterruptedException {
+    void relay(CallStream call, Runnable finish, Optional<WebPageGuard> guard)
+            throws IOException, InterruptedException {
         try {
             threads.execute(() -> deliver(call));
-            sendAll(call);
+            if (guard.isEmpty() || sendInspected(call, guard.get())) {
+                sendAll(call);
+            }
             resets.requireNoReset();
             if (delivered.isDone()) {
                 awaitDelivery();
@@ -66,6 +71,21 @@ final class TcpConnection implements AutoCloseable {
         }
         awaitDelivery();
         socket.setOption(StandardSocketOptions.SO_LINGER, -1);
+    }
+
+    /** Sends until the guard has admitted the connection. Returns false if the socket's bytes end before. */
+    private boolean sendInspected(CallStream call, WebPageGuard guard) throws IOException {
+        byte[] buffer = new byte[SMALL_BUFFER_BYTES];
+        while (!guard.isDone()) {
+            int length = socket.read(ByteBuffer.wrap(buffer));
+            if (length < 0) {
+                return false;
+            }
+            byte[] bytes = Arrays.copyOf(buffer, length);
+            guard.inspect(bytes);
+            call.send(MessageType.BYTES, bytes);
+        }
+        return true;
     }
 
     private void sendAll(CallStream call) throws IOException {

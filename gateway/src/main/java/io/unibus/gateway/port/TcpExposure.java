@@ -5,6 +5,7 @@ import io.unibus.client.call.CallHandler;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Answers each call with a connection to one server. An empty first part says that the server has accepted. The creator closes it. */
@@ -24,7 +25,7 @@ public final class TcpExposure implements CallHandler, AutoCloseable {
         try (TcpConnection connection = connect(caller)) {
             log.accept(caller + " connected");
             call.send(MessageType.BYTES, new byte[0]);
-            connection.relay(call, call::finish);
+            connection.relay(call, call::finish, Optional.empty());
         } catch (IOException e) {
             throw new CallException(
                     "connection-reset", "the server has reset the connection, or `unibus port expose` has stopped");

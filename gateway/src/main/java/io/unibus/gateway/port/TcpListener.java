@@ -6,7 +6,9 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.gateway.loopback.LoopbackAddress;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -18,19 +20,23 @@ public final class TcpListener implements AutoCloseable {
 
     private final PortAcceptor server;
     private final RemotePort port;
+    private final boolean admitsAnyOrigin;
     private final Consumer<String> log;
     private final TcpConnections connections = new TcpConnections();
 
-    private TcpListener(PortAcceptor server, RemotePort port, Consumer<String> log) {
+    private TcpListener(PortAcceptor server, RemotePort port, boolean admitsAnyOrigin, Consumer<String> log) {
         this.server = server;
         this.port = port;
+        this.admitsAnyOrigin = admitsAnyOrigin;
         this.log = log;
     }
 
     /** Starts to listen, or throws why the address cannot be used. */
-    public static TcpListener start(LoopbackAddress address, RemotePort port, Consumer<String> log) throws IOException {
+    public static TcpListener start(
+            LoopbackAddress address, RemotePort port, boolean admitsAnyOrigin, Consumer<String> log)
+            throws IOException {
         PortAcceptor server = PortAcceptor.bind(address);
-        TcpListener listener = new TcpListener(server, port, log);
+        TcpListener listener = new TcpListener(server, port, admitsAnyOrigin, log);
         listener.connections.threads.execute(() -> server.acceptAll(listener::admit, log));
         return listener;
     }
@@ -77,8 +83,17 @@ public final class TcpListener implements AutoCloseable {
             log.accept(client + " was reset: " + failure.getMessage());
         });
         try {
-            connection.relay(call, call::finish);
+            connection.relay(
+                    call,
+                    call::finish,
+                    admitsAnyOrigin
+                            ? Optional.empty()
+                            : Optional.of(new WebPageGuard(address().port())));
             call.awaitEnd();
+        } catch (ProtocolException e) {
+            log.accept(client + " was refused: " + e.getMessage()
+                    + "; if the server checks its callers itself, give --any-origin");
+            call.cancel();
         } catch (IOException | CallException e) {
             call.cancel();
         } catch (InterruptedException e) {

@@ -8,7 +8,6 @@ import io.unibus.client.internal.relay.SlotShare;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -261,10 +260,12 @@ final class SharedService<T> {
 
     @GuardedBy("this")
     private void resize() {
-        Seat newest = seats.stream()
-                .filter(Seat::isPresent)
-                .max(Comparator.comparingLong(seat -> seat.number))
-                .orElse(null);
+        Seat newest = null;
+        for (Seat seat : seats) {
+            if (seat.isPresent() && (newest == null || seat.number > newest.number)) {
+                newest = seat;
+            }
+        }
         if (newest != null) {
             adopt(newest.offer);
         }

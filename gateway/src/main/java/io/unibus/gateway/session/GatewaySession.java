@@ -140,10 +140,12 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             case CALLS -> gateway.queues().forKey(new QueueKey(this, "calls", params.requiredText("room")));
             case RESULTS ->
                 gateway.queues()
-                        .forKey(new QueueKey(
-                                Math.floorMod(params.requiredText("id").hashCode(), RESULT_THREADS),
-                                method,
-                                params.requiredText("room")));
+                        .forKey(
+                                new QueueKey(
+                                        Math.floorMod(params.requiredText("id").hashCode(), RESULT_THREADS),
+                                        method,
+                                        params.requiredText("room")),
+                                gateway.lightThreads());
             case REGISTRY ->
                 gateway.queues()
                         .forKey(new QueueKey(Operation.Place.REGISTRY, "registry", params.requiredText("room")));

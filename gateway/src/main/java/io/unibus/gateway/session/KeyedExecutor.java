@@ -20,14 +20,19 @@ public final class KeyedExecutor {
     }
 
     Executor forKey(Object key) {
-        return task -> add(key, task);
+        return forKey(key, threads);
+    }
+
+    /** Returns the executor of a key whose tasks all run on other threads. */
+    Executor forKey(Object key, Executor place) {
+        return task -> add(key, task, place);
     }
 
     synchronized boolean isIdle(Object key) {
         return !waiting.containsKey(key);
     }
 
-    private void add(Object key, Runnable task) {
+    private void add(Object key, Runnable task, Executor place) {
         synchronized (this) {
             ArrayDeque<Runnable> busy = waiting.putIfAbsent(key, new ArrayDeque<>());
             if (busy != null) {
@@ -35,7 +40,7 @@ public final class KeyedExecutor {
                 return;
             }
         }
-        threads.execute(() -> {
+        place.execute(() -> {
             for (Runnable next = task; next != null; next = next(key)) {
                 next.run();
             }

@@ -5,6 +5,7 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.UnibusClient;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainRoomId;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -15,7 +16,7 @@ public final class RoomNames implements ClientEvents.Watcher {
     @GuardedBy("this")
     private long endings;
 
-    /** Returns a room, and joins it if necessary. */
+    /** Returns a room, and joins it if necessary. It also remembers the id, which the libraries use from then on. */
     public BusRoom find(UnibusClient client, String name) {
         BusRoom known = rooms.get(name);
         if (known != null) {
@@ -26,6 +27,9 @@ public final class RoomNames implements ClientEvents.Watcher {
         synchronized (this) {
             if (endings == before) { // or else it may be the one that has ended
                 rooms.put(name, room);
+                if (ChainRoomId.hasForm(room.id())) { // any other id could also be the subject of another room
+                    rooms.put(room.id().value(), room);
+                }
             }
         }
         return room;

@@ -1,6 +1,7 @@
 package io.unibus.gateway.socket;
 
 import io.unibus.gateway.view.GatewayException;
+import io.unibus.protocol.internal.disk.FileAccess;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.ConnectException;
@@ -56,8 +57,7 @@ final class SocketBinding implements AutoCloseable {
             throw new IOException("its path is too long for a socket: choose one of at most 88 bytes");
         }
         removeReplaceable(path);
-        Files.createDirectory(
-                hidden, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        FileAccess.createDirectory(hidden);
         ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
         try {
             channel.bind(UnixDomainSocketAddress.of(draft), BACKLOG);

@@ -1,5 +1,6 @@
 package io.unibus.gateway.thread;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 
 /**
@@ -11,11 +12,16 @@ public final class LightThreads {
 
     private LightThreads() {}
 
-    /** Returns a factory of daemon threads that are numbered under a name. */
-    public static ThreadFactory named(String name) {
+    /** Returns an executor that starts a virtual thread for each task, or else the given one. */
+    public static Executor or(Executor platformThreads) {
         if (!ARE_VIRTUAL) {
-            return DaemonThreads.named(name);
+            return platformThreads;
         }
+        ThreadFactory factory = virtualFactory("gateway-light");
+        return task -> factory.newThread(task).start();
+    }
+
+    private static ThreadFactory virtualFactory(String name) {
         try { // this code is compiled for Java 17
             Class<?> builder = Class.forName("java.lang.Thread$Builder");
             Object virtual = Thread.class.getMethod("ofVirtual").invoke(null);

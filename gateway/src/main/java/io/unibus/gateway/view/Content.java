@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.internal.text.UnicodeText;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
@@ -49,23 +50,11 @@ public final class Content {
     }
 
     private static byte[] encode(String text) {
-        if (hasLoneSurrogate(text)) {
+        if (UnicodeText.hasLoneSurrogate(text)) {
             throw GatewayException.invalidParams(
                     "the field text has half of a surrogate pair: send such bytes as data");
         }
         return text.getBytes(UTF_8);
-    }
-
-    private static boolean hasLoneSurrogate(String text) {
-        int index = 0;
-        while (index < text.length()) {
-            int point = text.codePointAt(index);
-            if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
-                return true;
-            }
-            index += Character.charCount(point);
-        }
-        return false;
     }
 
     private static byte[] decode(String data) {

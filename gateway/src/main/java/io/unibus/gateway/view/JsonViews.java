@@ -17,8 +17,10 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.MemberName;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +35,9 @@ public final class JsonViews {
     }
 
     public static <T> Json list(Collection<T> values, Function<T, Json> view) {
-        return Json.array(values.stream().map(view).toList());
+        List<Json> views = new ArrayList<>(values.size());
+        values.forEach(value -> views.add(view.apply(value)));
+        return Json.array(views);
     }
 
     public static Json endpoints(Collection<Endpoint> endpoints) {

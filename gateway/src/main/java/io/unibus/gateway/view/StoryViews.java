@@ -9,7 +9,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import java.time.Instant;
 
-/** The stories of jobs in JSON, as {@code docs/guides/job-commands.md} describes them. */
+/** The stories of jobs in JSON, as {@code docs/guides/shell.md} describes them. */
 public final class StoryViews {
     private StoryViews() {}
 

@@ -1,6 +1,31 @@
-// Builds the page's elements. A string always becomes a text node.
+// Builds elements, and brings a page up to date with them. A string only ever becomes a text node.
+// The console of a node serves this file too, so it must import nothing.
 
 /** @typedef {Node | string | false | undefined} Child */
+/** @typedef {Record<string, string | number | undefined>} Attributes */
+
+/** @type {(element: Element, attributes: Attributes, children: Child[]) => Element} */
+function furnish(element, attributes, children) {
+  for (const [name, value] of Object.entries(attributes)) {
+    if (value !== undefined) {
+      element.setAttribute(name, String(value));
+    }
+  }
+  element.append(...children.filter(isShown));
+  return element;
+}
+
+/** @param {Child} child */
+function isShown(child) {
+  return child !== false && child !== undefined;
+}
+
+/** @type {(tag: string, attributes?: Attributes, ...children: Child[]) => Element} */
+export const html = (tag, attributes = {}, ...children) => furnish(document.createElement(tag), attributes, children);
+
+/** @type {(tag: string, attributes?: Attributes, ...children: Child[]) => Element} */
+export const svg = (tag, attributes = {}, ...children) =>
+  furnish(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
 
 /**
  * @template {keyof HTMLElementTagNameMap} Tag
@@ -9,15 +34,16 @@
  * @param {...Child} children
  */
 export function el(tag, classes, ...children) {
-  const element = document.createElement(tag);
-  if (classes) element.className = classes;
-  element.append(...children.filter((child) => child !== false && child !== undefined));
-  return element;
+  return /** @type {HTMLElementTagNameMap[Tag]} */ (html(tag, { class: classes || undefined }, ...children));
 }
 
 /** @param {string} id */
 export function byId(id) {
-  return /** @type {HTMLElement} */ (document.getElementById(id));
+  const element = document.getElementById(id);
+  if (!element) {
+    throw new Error(`the page has no #${id}`);
+  }
+  return element;
 }
 
 /**
@@ -144,8 +170,63 @@ export function fill(parent, state, build) {
   if (shown.get(parent) === key) return;
   shown.set(parent, key);
   const focused = [...parent.querySelectorAll('a, button')].indexOf(document.activeElement ?? parent);
-  parent.replaceChildren(...build().filter((child) => child !== false && child !== undefined));
+  parent.replaceChildren(...build().filter(isShown));
   /** @type {HTMLElement | undefined} */ (parent.querySelectorAll('a, button')[focused])?.focus({ preventScroll: true });
+}
+
+/**
+ * Gives an element these children. It changes only what differs, which keeps focus, selection and a screen reader's place.
+ * An element with `data-key` stays the same element when others come or go before it.
+ * The listeners of new elements are lost where old ones stay; `fill` keeps them.
+ *
+ * @type {(parent: Element, ...children: Child[]) => void}
+ */
+export function show(parent, ...children) {
+  const wanted = children.filter(isShown).map((child) => (typeof child === 'string' ? new Text(child) : child));
+  const keys = new Set(wanted.map(keyOf));
+  const unused = [];
+  for (const old of [...parent.childNodes]) {
+    if (keys.has(keyOf(old))) {
+      unused.push(old);
+    } else {
+      old.remove();
+    }
+  }
+  for (const node of wanted) {
+    const index = unused.findIndex((old) => keyOf(old) === keyOf(node));
+    const [old] = index < 0 ? [] : unused.splice(index, 1);
+    if (index !== 0) {
+      parent.insertBefore(old ?? node, unused[0] ?? null);
+    }
+    if (old && !old.isEqualNode(node)) {
+      update(old, node);
+    }
+  }
+  for (const old of unused) {
+    old.remove();
+  }
+}
+
+/** @param {Node} node */
+function keyOf(node) {
+  return node instanceof Element ? `${node.nodeName} ${node.getAttribute('data-key')}` : node.nodeName;
+}
+
+/** @type {(old: Node, node: Node) => void} */
+function update(old, node) {
+  if (!(old instanceof Element && node instanceof Element)) {
+    old.nodeValue = node.nodeValue;
+    return;
+  }
+  for (const name of new Set([...old.getAttributeNames(), ...node.getAttributeNames()])) {
+    const value = node.getAttribute(name);
+    if (value === null) {
+      old.removeAttribute(name);
+    } else if (value !== old.getAttribute(name)) {
+      old.setAttribute(name, value);
+    }
+  }
+  show(old, ...node.childNodes);
 }
 
 /**

@@ -33,7 +33,9 @@ export const STATES = new Map([
 ]);
 
 /** @type {Record<string, number>} */
-const UNIT_MILLIS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const UNIT_MILLIS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
+/** The form of ISO 8601, which is the other one once its P and T are gone. */
+const ISO_AGE = /^P((?:\d+[WD])*)(?:T((?:\d+[HMS])+))?$/i;
 
 /**
  * @param {(name: keyof Filter) => string | null | undefined} read
@@ -76,8 +78,12 @@ function tagsOf(text) {
 
 /** @param {string} text an age, or a date with an optional time, which is in the browser's zone unless it has an offset */
 function timeOf(text) {
-  const [, amount, unit = ''] = /^(\d{1,6}) ?([smhd])$/.exec(text) ?? [];
-  if (amount) return new Date(Math.max(0, Date.now() - Number(amount) * (UNIT_MILLIS[unit] ?? 0))).toISOString();
+  const age = text.replace(ISO_AGE, (_, days, rest = '') => `${days}${rest}`.toLowerCase());
+  if (/^(\d{1,6} ?[smhdw])+$/.test(age)) {
+    const parts = Array.from(age.matchAll(/(\d+) ?(.)/g), ([, amount, unit = '']) => Number(amount) * (UNIT_MILLIS[unit] ?? 0));
+    const start = parts.reduce((time, part) => time - part, Date.now());
+    return new Date(Math.max(0, start)).toISOString();
+  }
   const [, day = '', clock = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d\S*))?$/.exec(text) ?? [];
   const time = new Date(`${day}T${clock}`).toJSON();
   if (time && new Date(day).toJSON()?.startsWith(day)) return time; // a browser takes 02-30 for a day in March

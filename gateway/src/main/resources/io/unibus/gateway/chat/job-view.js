@@ -48,10 +48,11 @@ const DEFAULT_ATTEMPTS = 5;
  * Returns the number of the job's present or last attempt. The queue does not count one while its handler waits.
  * @param {Job} job
  */
-export function attemptsOf({ attempts, max_attempts, retry_until, waits_for, worker }) {
+export function attemptsOf({ attempts, max_attempts, retry_until, ended_at, waits_for, worker }) {
   const attempt = waits_for ? attempts + 1 : Math.max(attempts, worker ? 1 : 0);
   const isUndecided = attempt === 0 && max_attempts === DEFAULT_ATTEMPTS;
-  return retry_until || isUndecided ? String(attempt) : `${attempt} of ${max_attempts}`;
+  const hasEndedEarly = ended_at && attempt < max_attempts; // a time may have bounded its attempts
+  return retry_until || isUndecided || hasEndedEarly ? String(attempt) : `${attempt} of ${max_attempts}`;
 }
 
 /**

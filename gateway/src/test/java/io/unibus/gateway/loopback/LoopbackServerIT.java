@@ -48,6 +48,7 @@ class LoopbackServerIT {
         byte[] body = exchange.body().readAllBytes();
         switch (exchange.path()) {
             case "/echo" -> exchange.respond(200, "text/plain", body);
+            case "/refused" -> exchange.respond(400);
             case "/silent" -> new CountDownLatch(1).await();
             case "/flood" -> {
                 exchange.start(200);
@@ -89,6 +90,24 @@ class LoopbackServerIT {
             assertThat(ask(ADMITTED + "Origin: " + origin + "\r\n")).contains(" 403 ", "foreign-origin");
         }
         assertThat(ask(ADMITTED + "Origin: http://localhost\r\n")).contains(" 200 ");
+    }
+
+    @Test
+    void unreadableHeadIsExplainedAlsoAfterAnotherRequest() throws IOException {
+        assertThat(ask(ADMITTED + "Large: " + "x".repeat(32 * 1024) + "\r\n"))
+                .contains(" 400 ", "invalid-request", "at most 32 KiB");
+        try (Socket client = send("/echo", ADMITTED)) {
+            assertThat(readThrough(client, "\r\n\r\n")).contains(" 200 ");
+            write(client, "GET /echo HTTP/1.1\r\nno field\r\n\r\n");
+            assertThat(readThrough(client, "}\n")).contains(" 400 ", "Name: value");
+        }
+    }
+
+    @Test
+    void emptyRefusalOfAHandlerStaysEmpty() throws IOException {
+        try (Socket client = send("/refused", ADMITTED + "Connection: close\r\n")) {
+            assertThat(readThrough(client, "\r\n\r\n")).contains(" 400 ", "Content-Length: 0");
+        }
     }
 
     @Test

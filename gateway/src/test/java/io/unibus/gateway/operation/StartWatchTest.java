@@ -13,16 +13,22 @@ final class StartWatchTest {
 
     @Test
     void stuckProgramGetsNoPatienceUntilItsNextSignOfLife() throws Exception {
-        assertThat(watch.await(startAfter(31, () -> {}), false)).isFalse();
-        assertThat(watch.await(startAfter(3, () -> {}), false)).isFalse();
+        assertThat(watch.await(startAfter(31, () -> {}), () -> false, false)).isFalse();
+        assertThat(watch.await(startAfter(3, () -> {}), () -> false, false)).isFalse();
         watch.noteLife();
-        assertThat(watch.await(startAfter(29, () -> {}), false)).isTrue();
+        assertThat(watch.await(startAfter(29, () -> {}), () -> false, false)).isTrue();
     }
 
     @Test
     void jobWaitsWhileOthersStartOrItsContentIsFetched() throws Exception {
-        assertThat(watch.await(startAfter(100, watch::noteLife), false)).isTrue();
-        assertThat(watch.await(startAfter(100, () -> {}), true)).isTrue();
+        assertThat(watch.await(startAfter(100, watch::noteLife), () -> false, false))
+                .isTrue();
+        assertThat(watch.await(startAfter(100, () -> {}), () -> false, true)).isTrue();
+    }
+
+    @Test
+    void handlerThatHasStartedMayRunForLong() throws Exception {
+        assertThat(watch.await(startAfter(100, () -> {}), () -> true, false)).isTrue();
     }
 
     /** Returns a start whose waits take only simulated time. */

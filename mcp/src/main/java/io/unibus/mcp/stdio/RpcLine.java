@@ -23,6 +23,9 @@ final class RpcLine {
     private static final String BROKEN_RESPONSE = "the request may have run, but its response is not JSON in UTF-8."
             + " Check the program that wrote it for NaN, text in another encoding, and other output on the same line";
 
+    private static final String NOT_JSON =
+            "the line is not JSON, or has a number of more than 1,000 digits or more than 1,000 levels";
+
     private final Envelope envelope;
     private final byte[] bytes;
 
@@ -89,7 +92,7 @@ final class RpcLine {
                 ? Json.NULL
                 : envelope.id(); // else it may be the id of the server's request
         return envelope.kind() == Envelope.Kind.NO_JSON
-                ? error(id, BridgeErrors.PARSE_ERROR, "the line is not JSON")
+                ? error(id, BridgeErrors.PARSE_ERROR, NOT_JSON)
                 : error(id, BridgeErrors.INVALID_REQUEST, "the line is not one message of JSON-RPC 2.0");
     }
 

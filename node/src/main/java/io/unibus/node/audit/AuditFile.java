@@ -1,5 +1,6 @@
 package io.unibus.node.audit;
 
+import io.unibus.protocol.internal.disk.FileAccess;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,7 +10,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -146,7 +146,7 @@ final class AuditFile implements AutoCloseable {
 
     private OutputStream openFile() throws IOException {
         try {
-            Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            FileAccess.createFile(path);
         } catch (FileAlreadyExistsException e) {
             log.trace("{} is continued", path);
         }

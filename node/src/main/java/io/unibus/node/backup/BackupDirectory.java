@@ -1,6 +1,7 @@
 package io.unibus.node.backup;
 
-import io.unibus.store.file.AtomicFile;
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.FileAccess;
 import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.Integrity;
 import io.unibus.store.snapshot.ProgressListener;
@@ -11,9 +12,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -24,7 +22,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -82,9 +79,8 @@ final class BackupDirectory {
      */
     Added add(Instant time, BackupSource source, ProgressListener progress) throws IOException {
         if (!Files.isDirectory(path)) {
-            Files.createDirectories(path, mode("rwx------"));
+            FileAccess.createDirectories(path);
         }
-        Files.deleteIfExists(unverified); // of a node that was killed
         try {
             write(source, progress);
             try (SnapshotFile snapshot = SnapshotFile.open(unverified, SnapshotFile.Coding.PLAIN, progress)) {
@@ -94,9 +90,9 @@ final class BackupDirectory {
                 if (failures.isEmpty()) {
                     List<String> names = new ArrayList<>(complete());
                     names.add(String.valueOf(file.getFileName()));
-                    AtomicFile.write(order, String.join("\n", names).getBytes(StandardCharsets.ISO_8859_1));
+                    DurableFiles.rewritePrivate(order, String.join("\n", names).getBytes(StandardCharsets.ISO_8859_1));
                 }
-                SnapshotFile.publish(unverified, file);
+                DurableFiles.publish(unverified, file);
                 return new Added(file, failures);
             }
         } finally {
@@ -105,15 +101,10 @@ final class BackupDirectory {
     }
 
     private void write(BackupSource source, ProgressListener progress) throws IOException {
-        try (FileChannel file = FileChannel.open(
-                unverified, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode("rw-------"))) {
+        try (FileChannel file = FileAccess.openDraft(unverified)) {
             source.write(new SpaceGuard(Channels.newOutputStream(file), Files.getFileStore(path)), progress);
             file.force(true);
         }
-    }
-
-    private static FileAttribute<?> mode(String permissions) {
-        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     }
 
     /** Deletes the oldest complete backups beyond a number. */

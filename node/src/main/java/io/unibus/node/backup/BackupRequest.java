@@ -1,11 +1,11 @@
 package io.unibus.node.backup;
 
+import io.unibus.protocol.internal.disk.FileAccess;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /** The empty file in a data directory which says that the store was filled anew, so that no backup has its content yet. */
 public final class BackupRequest {
@@ -18,7 +18,7 @@ public final class BackupRequest {
     /** Asks the node for a backup at once. Root may call it too, since the node never opens the file. */
     public void place() throws IOException {
         try {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            FileAccess.createFile(file);
         } catch (FileAlreadyExistsException e) {
             // One request is enough.
         }

@@ -124,7 +124,7 @@ final class GatewayTraining {
     private void sendStep(String stream, String name) {
         write("'method':'runs.note','params':{" + stream + ",'events':[{'kind':'begin','use':'1 " + name
                 + "','role':'binds','age_ms':0}]}");
-        send("steps.store", stream + ",'name':'" + name + "','ordered':true,'text':'" + KIBIBYTE + "'");
+        send("steps.store", stream + ",'name':'" + name + "','ordered':true,'echo':false,'text':'" + KIBIBYTE + "'");
     }
 
     private String nextJob() throws IOException {

@@ -3,6 +3,7 @@ package io.unibus.node.config;
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
 import io.unibus.protocol.internal.text.SavedText;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -22,7 +23,7 @@ public final class BearerToken {
     private static final String SCHEME = "Bearer ";
     private static final int MIN_LENGTH = 16;
     private static final int MAX_LENGTH = 1_000;
-    private static final int MAX_BYTES = 4 * MAX_LENGTH; // room for UTF-16
+    private static final int MAX_BYTES = 4 * MAX_LENGTH; // room for spaces and line ends
 
     private final Path file;
     private final AtomicBoolean unusable = new AtomicBoolean();
@@ -65,6 +66,8 @@ public final class BearerToken {
         String token;
         try {
             token = SavedText.strip(SavedText.of(SecretFile.read(file, MAX_BYTES, this::requirePrivate)));
+        } catch (UnclearTextException e) {
+            throw new IllegalArgumentException(e.reason(), e);
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException("it cannot be read (there is no such file)", e);
         } catch (IOException e) {

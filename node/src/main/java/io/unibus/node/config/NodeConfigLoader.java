@@ -186,7 +186,9 @@ public final class NodeConfigLoader {
         return option(
                 option,
                 OptionalLong.empty(),
-                text -> text.equals("unlimited") ? OptionalLong.empty() : OptionalLong.of(parse.applyAsLong(text)));
+                text -> text.equalsIgnoreCase("unlimited")
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(parse.applyAsLong(text)));
     }
 
     private Optional<BackupConfig> backup() {

@@ -2,6 +2,7 @@ package io.unibus.node.config;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The options of {@code unibus node}. The parser and {@code --help} are generated from this table, and a test compares
@@ -141,6 +142,16 @@ public enum NodeOption {
 
     boolean isPath() {
         return valueForm.equals("DIR") || valueForm.equals("FILE");
+    }
+
+    /** Returns the choice that a text names in any case, or else the text. */
+    String spell(String text) {
+        return valueForm.contains("|")
+                ? Stream.of(valueForm.split("\\|", -1))
+                        .filter(text::equalsIgnoreCase)
+                        .findAny()
+                        .orElse(text)
+                : text;
     }
 
     public boolean isSwitch() {

@@ -121,7 +121,7 @@ public final class OptionValues {
             problems.add(given.source() + ": it is empty; leave it out for the default");
             problemOnCommandLine |= given.onCommandLine();
         } else {
-            values.putIfAbsent(option, given);
+            values.putIfAbsent(option, new Given(option.spell(given.text()), given.source(), given.onCommandLine()));
         }
     }
 

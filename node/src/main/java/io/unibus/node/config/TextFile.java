@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads a small file of the configuration, whichever editor saved it. */
+/** Reads a small file of the configuration. */
 final class TextFile {
     private TextFile() {}
 

@@ -33,7 +33,7 @@ public record DamagedReplica(
     static final String LACKS_RAFT = "its Raft files are damaged, and no other replica can lead";
 
     /** Names the procedure for a stream without a leader, as the end of a sentence. */
-    public static final String COPY_BY_HAND = "follow \"Copy a stream by hand\" in docs/operation/bad-disk.md.";
+    public static final String COPY_BY_HAND = "follow \"Copy a stream by hand\" in docs/operation/troubleshooting.md.";
 
     public enum State {
         /** Another replica may be whole. */

@@ -13,6 +13,7 @@ import io.unibus.node.restart.StopCause;
 import io.unibus.node.restart.StopKeeper;
 import io.unibus.node.restart.StopPolicy.Decision;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.store.nats.ApiSubjects;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -139,7 +140,7 @@ final class ReplicaRepair {
                 : StreamKinds.isBucket(stream) ? child.controlConnection() : child.historyConnection();
         log.info("handing the lead of {} to {}, whose replica is whole", stream, successor);
         connection.request(
-                isMeta ? "$JS.API.META.LEADER.STEPDOWN" : "$JS.API.STREAM.LEADER.STEPDOWN." + stream,
+                isMeta ? ApiSubjects.META_STEP_DOWN : ApiSubjects.STEP_DOWN + stream,
                 JsonWriter.object(json -> json.object("placement", to -> to.field("preferred", successor))),
                 STEP_DOWN_LIMIT);
     }

@@ -8,7 +8,7 @@ import io.unibus.node.disk.DamageEntry.Phase;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.StoredFormat;
-import io.unibus.store.file.AtomicFile;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -143,7 +143,7 @@ public final class DamageFile {
                 .filter(entry -> !entry.stream().equals(DamageEntry.DATABASE))
                 .toList();
         try {
-            AtomicFile.write(file, JsonWriter.object(json -> {
+            DurableFiles.rewritePrivate(file, JsonWriter.object(json -> {
                 FORMAT.writeField(json);
                 json.array("streams", streams, DamageEntry::writeFields);
             }));

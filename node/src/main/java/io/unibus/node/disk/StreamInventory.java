@@ -8,7 +8,7 @@ import io.unibus.embeddednats.internal.StopRecord;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.StoredFormat;
-import io.unibus.store.file.AtomicFile;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -107,7 +107,7 @@ final class StreamInventory {
         }
         List<String> all = List.copyOf(streams);
         try {
-            AtomicFile.write(file, JsonWriter.object(json -> {
+            DurableFiles.rewritePrivate(file, JsonWriter.object(json -> {
                 FORMAT.writeField(json);
                 json.strings("streams", all);
             }));

@@ -9,7 +9,8 @@ import io.unibus.embeddednats.ProcessIdentity;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
-import io.unibus.store.file.AtomicFile;
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.FileAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
@@ -39,10 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirectory implements AutoCloseable {
 
-    private static final Set<PosixFilePermission> OWNER_FILE = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
-    private static final FileAttribute<Set<PosixFilePermission>> OWNER_DIRECTORY =
-            PosixFilePermissions.asFileAttribute(OWNER_ONLY);
 
     /**
      * The depth to which permissions are restored. Below it are only streams and unpacked programs, whose own
@@ -152,7 +149,7 @@ public final class DataDirectory implements AutoCloseable {
     static DataDirectory open(Path path, long user) {
         try {
             if (!Files.isDirectory(path)) {
-                Files.createDirectories(path, OWNER_DIRECTORY);
+                FileAccess.createDirectories(path);
             }
             requireOwner(path, user);
             DataFormat.requireKnown(path);
@@ -338,7 +335,7 @@ public final class DataDirectory implements AutoCloseable {
             FileChannel channel = FileChannel.open(
                     real.resolve(LOCK),
                     Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-                    PosixFilePermissions.asFileAttribute(OWNER_FILE));
+                    FileAccess.ofPrivateFile(real));
             locked = channel.tryLock() != null;
             if (!locked) {
                 String holder = readHolder(channel);
@@ -370,7 +367,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public void reserveForBuckets() {
         try {
-            Files.createDirectories(path.resolve(BUCKETS), OWNER_DIRECTORY);
+            FileAccess.createDirectories(path.resolve(BUCKETS));
         } catch (IOException e) {
             throw unusable(path, e);
         }
@@ -393,7 +390,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Writes the announcement of the running node atomically. */
     public void announce(RunningNode node) {
         try {
-            AtomicFile.write(announcement(path), JsonWriter.object(json -> {
+            DurableFiles.rewritePrivate(announcement(path), JsonWriter.object(json -> {
                 node.writeFields(json);
                 ProcessIdentity.startTimeOf(node.pid()).ifPresent(start -> json.field(PROCESS_START, start));
             }));

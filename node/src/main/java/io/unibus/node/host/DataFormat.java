@@ -3,12 +3,12 @@ package io.unibus.node.host;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.protocol.StoredFormat;
+import io.unibus.protocol.internal.disk.FileAccess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /** The version of a data directory, which stands for its layout and for the files in it that name no version. */
 final class DataFormat {
@@ -33,7 +33,7 @@ final class DataFormat {
         if (read(directory).isEmpty()) {
             Path file = file(directory);
             Files.deleteIfExists(file);
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            FileAccess.createFile(file);
             Files.writeString(file, FORMAT.tag() + "\n");
         }
     }

@@ -3,7 +3,7 @@ package io.unibus.node.host;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.unibus.store.file.AtomicFile;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ public final class HostToken {
     }
 
     void writeTo(Path dataDir) throws IOException {
-        AtomicFile.write(dataDir.resolve(FILE), (text + "\n").getBytes(US_ASCII));
+        DurableFiles.rewritePrivate(dataDir.resolve(FILE), (text + "\n").getBytes(US_ASCII));
     }
 
     static void deleteIn(Path dataDir) throws IOException {

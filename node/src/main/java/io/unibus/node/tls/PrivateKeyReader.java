@@ -16,6 +16,7 @@ import org.bouncycastle.asn1.pkcs.RSAPrivateKey;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.util.io.pem.PemObject;
 
 /**
  * Reads the private key of a certificate in the formats that ACME clients and openssl write: PKCS #8, SEC 1 and PKCS
@@ -32,15 +33,15 @@ final class PrivateKeyReader {
      * @throws UnusablePairException when the file has no private key, or another one
      */
     static PrivateKey read(byte[] pem, PublicKey publicKey) {
-        List<PemText.Block> keys = PemText.blocks(pem).stream()
-                .filter(block -> block.kind().endsWith("PRIVATE KEY"))
+        List<PemObject> keys = PemText.blocks(pem).stream()
+                .filter(block -> block.getType().endsWith("PRIVATE KEY"))
                 .toList();
         if (keys.isEmpty()) {
             throw new UnusablePairException(
                     "there is no private key as PEM in it: name the file that begins with -----BEGIN PRIVATE KEY-----");
         }
-        PemText.Block found = keys.get(0);
-        if (found.isEncrypted()) {
+        PemObject found = keys.get(0);
+        if (found.getType().startsWith("ENCRYPTED ") || !found.getHeaders().isEmpty()) {
             throw new UnusablePairException(
                     "it needs a password, which a node cannot ask for: remove the password with `openssl pkey -in"
                             + " FILE -out NEW_FILE`");
@@ -66,22 +67,22 @@ final class PrivateKeyReader {
                 "it is not the key of the certificate: give the two files that belong together");
     }
 
-    private static byte[] pkcs8(PemText.Block block, PublicKey publicKey) throws IOException {
-        return switch (block.kind()) {
-            case "PRIVATE KEY" -> block.der();
+    private static byte[] pkcs8(PemObject block, PublicKey publicKey) throws IOException {
+        return switch (block.getType()) {
+            case "PRIVATE KEY" -> block.getContent();
             case "EC PRIVATE KEY" ->
                 new PrivateKeyInfo(
                                 SubjectPublicKeyInfo.getInstance(publicKey.getEncoded())
                                         .getAlgorithm(),
-                                ECPrivateKey.getInstance(block.der()))
+                                ECPrivateKey.getInstance(block.getContent()))
                         .getEncoded(ASN1Encoding.DER);
             case "RSA PRIVATE KEY" ->
                 new PrivateKeyInfo(
                                 new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE),
-                                RSAPrivateKey.getInstance(block.der()))
+                                RSAPrivateKey.getInstance(block.getContent()))
                         .getEncoded(ASN1Encoding.DER);
             default ->
-                throw new UnusablePairException("a node cannot read a " + block.kind()
+                throw new UnusablePairException("a node cannot read a " + block.getType()
                         + ": convert it to PKCS #8 with `openssl pkcs8 -topk8 -nocrypt -in FILE -out"
                         + " NEW_FILE`");
         };

@@ -11,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.bouncycastle.util.io.pem.PemObject;
 
 /**
  * A certificate, its intermediate certificates, and its private key. Immutable; {@code toString} does not show the
@@ -43,9 +44,9 @@ public final class TlsPair {
      */
     static List<X509Certificate> chain(byte[] pem) {
         List<X509Certificate> chain = new ArrayList<>();
-        for (PemText.Block block : PemText.blocks(pem)) {
-            if (block.kind().equals("CERTIFICATE")) {
-                chain.add(certificate(block.der()));
+        for (PemObject block : PemText.blocks(pem)) {
+            if (block.getType().equals("CERTIFICATE")) {
+                chain.add(certificate(block.getContent()));
             }
         }
         if (chain.isEmpty()) {

@@ -20,7 +20,6 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.nats.client.Options;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.client.ClientException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -243,14 +242,15 @@ class ArchitectureTest {
     }
 
     @Test
-    void noMoreFilesUseTheInternalJsonOfJnats() {
-        assertThat(unibus.stream()
-                        .filter(type -> type.getAccessesFromSelf().stream()
-                                .anyMatch(access -> access.getTargetOwner().isEquivalentTo(JsonValueUtils.class)))
-                        .map(type -> type.getName().replaceFirst("\\$.*", ""))
-                        .distinct())
-                .as("users of JsonValueUtils, which any release of jnats may change")
-                .hasSizeLessThanOrEqualTo(22);
+    void oneClassUsesTheInternalJsonOfJnats() {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("ServerJson")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io[.]nats[.]client[.]support[.]Json(Value|Parse).*")
+                .because("any release of jnats may change it")
+                .check(unibus);
     }
 
     @Test

@@ -32,11 +32,12 @@ class StoreLayersTest {
     void bucketsAreFollowedWithoutKnowingWhatIsInThem() {
         classes()
                 .that()
-                .resideInAPackage("io.unibus.store.kv")
+                .resideInAnyPackage("io.unibus.store.kv", "io.unibus.store.nats")
                 .should()
                 .onlyDependOnClassesThat()
                 .resideInAnyPackage(
                         "io.unibus.store.kv",
+                        "io.unibus.store.nats",
                         "io.unibus.store.errors",
                         "io.unibus.store.thread",
                         "java..",
@@ -65,7 +66,7 @@ class StoreLayersTest {
                             null,
                             List.of("-proc:none", "-nowarn"),
                             null,
-                            manager.getJavaFileObjectsFromPaths(sourcesOf("kv", "errors", "thread")))
+                            manager.getJavaFileObjectsFromPaths(sourcesOf("kv", "nats", "errors", "thread")))
                     .call();
             assertThat(compiled).as(problems.toString()).isTrue();
         }

@@ -16,7 +16,8 @@ class StreamsLayersTest {
                 .resideOutsideOfPackage("io.unibus.streams.jetstream")
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("io[.]nats[.]client[.](support[.]Json.*|JetStream.*|api[.]StreamInfo)")
+                .haveNameMatching("io[.]nats[.]client[.](support[.]Json.*|JetStream.*|api[.]StreamInfo)"
+                        + "|io[.]unibus[.]store[.]nats[.](ApiAnswer|ApiSubjects|ServerJson)")
                 .because("whose answer counts is decided in one place, and jnats calls its JSON internal")
                 .check(STREAMS);
     }

@@ -183,7 +183,7 @@ final class OddMessagesTransferIT {
     }
 
     private String succeed(String command) {
-        CommandRun run = CommandRun.of(command.replace("DIR", directory.toString()));
+        CommandRun run = CommandRun.of(command.replace("DIR/", directory + "/"));
         assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
         return run.out();
     }

@@ -99,7 +99,8 @@ final class DemoCommandIT {
 
     @Test
     void whatFailsIsSaidInOneLine() throws Exception {
-        Process demo = start(directory.resolve("missing"));
+        // Not even root can create anything there. Of a missing directory, newer versions of Java warn by themselves.
+        Process demo = start(Path.of("/dev/fd"));
 
         assertThat(demo.waitFor(HangLimit.SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(demo.exitValue()).isEqualTo(78);

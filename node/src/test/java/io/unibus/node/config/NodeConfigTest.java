@@ -51,6 +51,23 @@ class NodeConfigTest {
     }
 
     @Test
+    void choicesAreTakenInAnyCase() throws IOException {
+        String file = file("bus-auth=ENFORCE\nlog-level=Debug\nname=KV\n");
+        OptionValues values = OptionValues.resolve(
+                Map.of(NodeOption.CONFIG, file, NodeOption.TLS, "OFF"), Map.of("UNIBUS_STORE", "KV"));
+        NodeConfig config = NodeConfigLoader.load(values);
+
+        assertThat(config.busAuth()).isEqualTo(BusAuth.ENFORCE);
+        assertThat(config.logLevel()).hasToString("DEBUG");
+        assertThat(config.tls().isOn()).isFalse();
+        assertThat(config.featureStates())
+                .hasEntrySatisfying(
+                        FeatureFlag.BUS_TLS, tls -> assertThat(tls.state()).isEqualTo("off"));
+        assertThat(values.text(NodeOption.STORE)).contains("kv");
+        assertThat(config.name()).isEqualTo("KV");
+    }
+
+    @Test
     void limitOfAFileCanBeLifted() throws IOException {
         String file = file("user-max-rooms=5\nuser-max-history-bytes=1M\nuser-max-changes=7\n");
         assertThat(load(Map.of(NodeOption.CONFIG, file, NodeOption.USER_MAX_CHANGES, "unlimited"), NO_ENVIRONMENT)

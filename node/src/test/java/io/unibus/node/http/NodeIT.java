@@ -412,10 +412,11 @@ class NodeIT {
 
     @Test
     void consoleServesItsOwnFilesAndNoOtherResource() {
-        for (String file : List.of("main.js", "theme.css", "icon.svg")) {
+        for (String file : List.of("main.js", "dom.js", "theme.css", "icon.svg")) {
             send("", "GET", "/console/page/" + file, "").expect(200);
         }
-        for (String file : List.of("absent.js", "index.html", "..%2Fconsole%2Fmain.js", "..%2FApiRoutes.class")) {
+        for (String file :
+                List.of("absent.js", "gateway.js", "index.html", "..%2Fconsole%2Fmain.js", "..%2FApiRoutes.class")) {
             send("", "GET", "/console/page/" + file, "").expect(404);
         }
     }

@@ -7,6 +7,7 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.node.config.TlsConfig;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -142,6 +143,39 @@ final class CertificateFilesTest {
     void certificateThatIsSignedByItselfIsRefused() throws IOException {
         TestAuthority.selfSigned("bus.example").writeTo(certificate, key);
         refuses(certificate, "it is self-signed");
+    }
+
+    @Test
+    void blocksThatWereJoinedWithoutLineEndsAreAllRead() {
+        String pem = PemText.of("CERTIFICATE", new byte[99]).strip() + PemText.of("PRIVATE KEY", new byte[] {1});
+        assertThat(PemText.blocks(pem.replace('\n', ' ').getBytes(StandardCharsets.US_ASCII)))
+                .extracting(block -> block.getContent().length)
+                .containsExactly(99, 1);
+    }
+
+    @Test
+    void blockThatIsNotBase64IsRefusedAsDamaged() throws IOException {
+        AUTHORITY.issue("bus.example").writeTo(certificate, key);
+        Files.writeString(certificate, "-----BEGIN CERTIFICATE-----\nA\n-----END CERTIFICATE-----\n");
+        refuses(certificate, "a block in it is damaged");
+    }
+
+    @Test
+    void chainWithAMalformedBoundaryIsNotCutShort() throws IOException {
+        TestAuthority.Issued issued = AUTHORITY.issue("bus.example");
+        issued.writeTo(certificate, key);
+        String pem = issued.certificatePem();
+        Files.writeString(certificate, pem + pem.replaceFirst("CERTIFICATE-----", "CERTIFICATE--"));
+        refuses(certificate, "a block in it is damaged");
+    }
+
+    @Test
+    void commentsAndInvisibleCharactersAreNoPartOfABlock() {
+        String pem = PemText.of("CERTIFICATE", new byte[] {1, 2, 3});
+        String saved = pem.replace("AQID", "AQ\u200bID") + pem.replaceAll("(?m)^", "# ");
+        assertThat(PemText.blocks(saved.getBytes(StandardCharsets.UTF_8)))
+                .singleElement()
+                .satisfies(block -> assertThat(block.getContent()).containsExactly(1, 2, 3));
     }
 
     @Test

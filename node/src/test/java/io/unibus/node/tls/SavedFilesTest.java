@@ -1,14 +1,12 @@
 package io.unibus.node.tls;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_16;
-import static java.nio.charset.StandardCharsets.UTF_16BE;
-import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.Identity;
 import io.unibus.client.internal.host.SavedCertificates;
+import io.unibus.client.internal.http.AuthorityFile;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.config.BearerToken;
 import io.unibus.node.config.BusAuth;
@@ -24,12 +22,15 @@ import java.security.SecureRandom;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each kind of file that people save, as each kind of editor saves it. */
 final class SavedFilesTest {
@@ -42,23 +43,14 @@ final class SavedFilesTest {
     private Path directory;
 
     enum Editor {
-        MARKED(UTF_8, "\ufeff", "\r\n"),
-        OLD_MAC(UTF_8, "", "\r"),
-        LATIN_1(ISO_8859_1, "", "\n"),
-        POWERSHELL(UTF_16LE, "\ufeff", "\r\n"),
-        BIG_ENDIAN(UTF_16, "", "\n"),
-        UNMARKED_LITTLE(UTF_16LE, "", "\n"),
-        UNMARKED_BIG(UTF_16BE, "", "\n"),
-        INDENTING(UTF_8, "  ", " \n\u00a0 ");
-
-        @SuppressWarnings("ImmutableEnumChecker") // a Charset is immutable
-        private final Charset encoding;
+        MARKED("\ufeff", "\r\n"),
+        OLD_MAC("", "\r"),
+        INDENTING("  ", " \n\u00a0 ");
 
         private final String start;
         private final String lineEnd;
 
-        Editor(Charset encoding, String start, String lineEnd) {
-            this.encoding = encoding;
+        Editor(String start, String lineEnd) {
             this.start = start;
             this.lineEnd = lineEnd;
         }
@@ -110,6 +102,24 @@ final class SavedFilesTest {
         assertThat(SavedCertificates.read(chain).toArray()).containsExactly((Object[]) pair.chain());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"x-UTF-16LE-BOM", "UTF-16", "UTF-16LE", "UTF-16BE", "ISO-8859-1"})
+    void otherEncodingsAreRefusedWithTheCause(Charset encoding) throws IOException {
+        Path file = Files.createTempFile(directory, "saved", "");
+        Files.writeString(file, "bus-auth=enforce\n" + COMMENT, encoding);
+
+        assertThat(List.<ThrowingCallable>of(
+                        () -> busAuth(NodeOption.CONFIG, file),
+                        () -> busAuth(NodeOption.FEATURE_FLAGS, file),
+                        () -> Identity.load(file),
+                        () -> ClusterKey.loadOrCreate(file, new SecureRandom()),
+                        () -> BearerToken.in(file),
+                        () -> TlsPair.chain(Files.readAllBytes(file)),
+                        () -> AuthorityFile.certificates(file)))
+                .allSatisfy(reader -> assertThatThrownBy(reader).hasMessageContaining("save it as UTF-8"));
+        assertThat(OptionValues.hasSettings(file)).isTrue();
+    }
+
     @Test
     void authorityMayBeBinary() throws IOException, CertificateException {
         Certificate authority =
@@ -125,6 +135,6 @@ final class SavedFilesTest {
 
     private Path save(Editor editor, String text) throws IOException {
         Path file = Files.createTempFile(directory, "saved", ""); // private to its owner
-        return Files.write(file, (editor.start + text.replace("\n", editor.lineEnd)).getBytes(editor.encoding));
+        return Files.write(file, (editor.start + text.replace("\n", editor.lineEnd)).getBytes(UTF_8));
     }
 }

@@ -45,7 +45,7 @@ final class FileTransferIT {
     }
 
     private CommandRun attempt(String words) {
-        return CommandRun.of(words.replace("DIR", directory.toString()));
+        return CommandRun.of(words.replace("DIR/", directory + "/"));
     }
 
     private String run(String words) {

@@ -122,7 +122,7 @@ final class SharedHistoriesIT {
     }
 
     private CommandRun run(String command) {
-        return CommandRun.of(command.replace("DIR", directory.toString()));
+        return CommandRun.of(command.replace("DIR/", directory + "/"));
     }
 
     private String succeed(String command) {

@@ -47,26 +47,31 @@ public final class FrameOpener implements AutoCloseable {
      * @throws IllegalStateException when this opener was closed
      */
     public OpenedFrame open(SealedFrame frame) throws FrameRefusedException {
+        return open(frame, null);
+    }
+
+    /** Opens a frame like {@link #open(SealedFrame)}, but does not verify a signature that the reader has just made. */
+    public OpenedFrame open(SealedFrame frame, @Nullable OwnSignatures own) throws FrameRefusedException {
         FrameHeader header = frame.header();
         if (!header.isOf(epoch, sender, session)) {
             throw new IllegalArgumentException("frames of another epoch, sender or session need another opener");
         }
         byte[] opened = cipher.open(key, header.nonce(), associatedData, frame.array());
-        if (!isSigned(frame.array(), opened)) {
+        if (!isSigned(frame.array(), opened, own)) {
             throw new FrameRefusedException(
                     FrameRefusal.SIGNATURE_WRONG, "The frame names " + sender + ", who did not sign it.");
         }
         return new OpenedFrame(header, MessageCodec.decode(opened, SealedFrame.SIGNATURE_BYTES));
     }
 
-    private boolean isSigned(byte[] frame, byte[] opened) {
+    private boolean isSigned(byte[] frame, byte[] opened, @Nullable OwnSignatures own) {
         SenderKey signer = senderKey();
         if (signer == null) {
             return false;
         }
         byte[] digest = cipher.digest(associatedData, frame, opened, SealedFrame.SIGNATURE_BYTES, opened.length);
         byte[] text = FrameTexts.signed(digest);
-        return signer.hasSigned(text, opened);
+        return (own != null && own.hasMade(sender, text, opened)) || signer.hasSigned(text, opened);
     }
 
     /**

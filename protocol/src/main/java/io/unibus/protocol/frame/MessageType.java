@@ -19,11 +19,20 @@ public record MessageType(String value) {
 
     /** @throws MalformedException when it has another form */
     public MessageType {
-        if (value.isEmpty() || value.length() > MAX_LENGTH || !value.chars().allMatch(MessageType::isVisible)) {
+        if (value.isEmpty() || value.length() > MAX_LENGTH || !isVisible(value)) {
             throw new MalformedException(
                     "message-type",
                     "a message type has 1 to " + MAX_LENGTH + " ASCII characters without spaces, such as text/plain");
         }
+    }
+
+    private static boolean isVisible(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (!isVisible(text.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
     }
 
     static boolean isVisible(int character) {

@@ -1,6 +1,7 @@
 package io.unibus.protocol.message;
 
 import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.internal.text.UnicodeText;
 import java.time.Duration;
 
 /** The ranges that each stored job keeps to. A method throws {@link MalformedException}, or returns its argument. */
@@ -21,8 +22,7 @@ public final class JobLimits {
     }
 
     public static String requireKey(String key) {
-        boolean hasLoneSurrogate = key.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE);
-        if (key.isEmpty() || key.length() > 256 || hasLoneSurrogate) {
+        if (key.isEmpty() || key.length() > 256 || UnicodeText.hasLoneSurrogate(key)) {
             throw new MalformedException("job-key", "the key of a job has 1 to 256 characters of Unicode");
         }
         return key;

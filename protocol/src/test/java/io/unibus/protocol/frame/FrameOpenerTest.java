@@ -107,6 +107,27 @@ final class FrameOpenerTest {
         }
     }
 
+    @Test
+    void readerTrustsOnlyItsOwnSignatureOfTheSameFrame() throws FrameRefusedException {
+        byte[] unverifiable = new byte[64];
+        OwnSignatures own = new OwnSignatures(ALICE.endpoint, text -> unverifiable);
+        SealedFrame signed = new ForgedFrame(room, ALICE).signedBy(own).sealed();
+        assertThat(openAs(own, signed).messages()).hasSize(1);
+
+        for (ForgedFrame forged : List.of(
+                new ForgedFrame(room, ALICE).number(2).signedBy(text -> unverifiable),
+                new ForgedFrame(room, ALICE).signedBy(BOB),
+                new ForgedFrame(room, BOB).signedBy(own))) {
+            assertRefused(FrameRefusal.SIGNATURE_WRONG, () -> openAs(own, forged.sealed()));
+        }
+    }
+
+    private OpenedFrame openAs(OwnSignatures own, SealedFrame frame) throws FrameRefusedException {
+        return room.key()
+                .opener(frame.header().sender(), frame.header().session())
+                .open(frame, own);
+    }
+
     /** A signature over the plain digest, which a malicious login could request, is not valid for a frame. */
     @Test
     void labelIsPartOfWhatIsSigned() {

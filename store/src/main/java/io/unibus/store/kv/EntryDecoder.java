@@ -2,15 +2,13 @@ package io.unibus.store.kv;
 
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.store.nats.ServerJson;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
-import java.util.Base64;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -58,20 +56,16 @@ final class EntryDecoder {
      * Returns the entry in the leader's answer to a {@code STREAM.MSG.GET} request; empty when there is none of this
      * bucket.
      */
-    static Optional<BucketEntry> of(KvBucket bucket, JsonValue answer) {
-        JsonValue message = JsonValueUtils.readValue(answer, "message");
-        if (message == null) {
-            return Optional.empty();
-        }
-        String subject = JsonValueUtils.readString(message, "subject", "");
-        long revision = JsonValueUtils.readLong(message, "seq", 0);
-        Instant time = time(JsonValueUtils.readString(message, "time"));
+    static Optional<BucketEntry> of(KvBucket bucket, ServerJson answer) {
+        ServerJson message = answer.object("message");
+        String subject = message.text("subject");
+        long revision = message.number("seq");
+        Instant time = time(message.text("time"));
         if (!subject.startsWith(bucket.subject("")) || revision <= 0 || time == null) {
             return Optional.empty();
         }
-        boolean deleted = hasRemovalHeaders(JsonValueUtils.readString(message, "hdrs", ""));
-        byte[] value =
-                deleted ? new byte[0] : Base64.getDecoder().decode(JsonValueUtils.readString(message, "data", ""));
+        boolean deleted = hasRemovalHeaders(message.bytes("hdrs"));
+        byte[] value = deleted ? new byte[0] : message.bytes("data");
         return Optional.of(
                 new BucketEntry(subject.substring(bucket.subject("").length()), value, revision, deleted, time));
     }
@@ -90,10 +84,10 @@ final class EntryDecoder {
         return "DEL".equals(operation) || "PURGE".equals(operation);
     }
 
-    /** Returns whether the headers of a stored message, encoded as base64, are those of a delete marker. */
-    private static boolean hasRemovalHeaders(String base64) {
-        String block = new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8);
-        return block.lines()
+    /** Returns whether the headers of a stored message are those of a delete marker. */
+    private static boolean hasRemovalHeaders(byte[] headers) {
+        return new String(headers, StandardCharsets.UTF_8)
+                .lines()
                 .map(line -> line.split(":", 2))
                 .filter(line -> line.length == 2)
                 .anyMatch(line -> line[0].equals(MARKER) || (line[0].equals(OPERATION) && isRemoval(line[1].strip())));

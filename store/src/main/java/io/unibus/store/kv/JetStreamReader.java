@@ -3,11 +3,11 @@ package io.unibus.store.kv;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
-import io.nats.client.support.JsonParseException;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.nats.client.support.Status;
 import io.unibus.store.errors.StoreUnavailableException;
+import io.unibus.store.nats.ApiAnswer;
+import io.unibus.store.nats.ApiSubjects;
+import io.unibus.store.nats.ServerJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,9 +49,6 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     private static final Duration LONGEST_PAGE = Duration.ofSeconds(30);
     /** The most requests for a page that wait at the leader at a time. Its queue serves the whole JetStream API. */
     private static final int MAX_LEADER_REQUESTS = 64;
-
-    private static final int END_OF_BATCH = 204;
-    private static final int NOT_FOUND = 404;
 
     private final ConnectionSource connections;
     private final RequestSender sender;
@@ -194,7 +191,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     }
 
     private CompletableFuture<RequestOutcome> requestReplica(KvBucket bucket, String key, Duration limit) {
-        return sender.send("$JS.API.DIRECT.GET." + bucket.stream() + "." + bucket.subject(key), new byte[0], limit);
+        return sender.send(ApiSubjects.DIRECT_GET + bucket.stream() + "." + bucket.subject(key), new byte[0], limit);
     }
 
     private static Attempt<Optional<BucketEntry>> decodeDirect(KvBucket bucket, RequestOutcome outcome) {
@@ -203,7 +200,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
         }
         Message message = answered.message();
         if (message.isStatusMessage()) {
-            return message.getStatus().getCode() == NOT_FOUND
+            return message.getStatus().getCode() == Status.NOT_FOUND_CODE
                     ? Attempt.of(Optional.empty())
                     : Attempt.failed(status(message));
         }
@@ -216,18 +213,14 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
 
     private CompletableFuture<RequestOutcome> requestLeader(KvBucket bucket, String key, Duration limit) {
         String request = "{\"last_by_subj\":\"" + bucket.subject(key) + "\"}";
-        return requestApi("STREAM.MSG.GET", bucket, request, limit);
+        return requestApi(ApiSubjects.LEADER_GET, bucket, request, limit);
     }
 
     private static Attempt<Optional<BucketEntry>> decodeLeader(KvBucket bucket, RequestOutcome outcome) {
-        return decodeApi(outcome, json -> {
-            Optional<ApiError> error = ApiError.in(json);
-            if (error.isPresent()) {
-                return error.get().isNoMessage()
-                        ? Attempt.of(Optional.empty())
-                        : Attempt.failed(error.get().toString());
-            }
-            return toAttempt(EntryDecoder.of(bucket, json));
+        return decodeApi(outcome, answer -> switch (answer.code()) {
+            case SUCCESS -> toAttempt(EntryDecoder.of(bucket, answer.json()));
+            case NO_MESSAGE -> Attempt.of(Optional.empty());
+            default -> Attempt.failed(answer.numberedProblem());
         });
     }
 
@@ -235,17 +228,20 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     public StreamStatus inspect(KvBucket bucket) {
         return repeat(
                 bucket,
-                limit -> decodeApi(ask(() -> requestApi("STREAM.INFO", bucket, "", limit), limit), outcome -> {
-                    Optional<ApiError> error = ApiError.in(outcome);
-                    if (error.isPresent()) {
-                        return Attempt.failed(error.get().toString());
-                    }
-                    Instant created = EntryDecoder.time(JsonValueUtils.readString(outcome, "created"));
-                    JsonValue state = JsonValueUtils.readValue(outcome, "state");
-                    return created == null || state == null
+                limit -> askInfo(bucket, limit, info -> {
+                    Instant created = EntryDecoder.time(info.text("created"));
+                    return created == null || !info.has("state")
                             ? Attempt.failed("the answer does not describe a stream")
-                            : Attempt.of(new StreamStatus(created, JsonValueUtils.readLong(state, "last_seq", 0)));
+                            : Attempt.of(new StreamStatus(
+                                    created, info.object("state").number("last_seq")));
                 }));
+    }
+
+    private <T> Attempt<T> askInfo(KvBucket bucket, Duration limit, Function<ServerJson, Attempt<T>> reader)
+            throws InterruptedException {
+        return decodeApi(
+                ask(() -> requestApi(ApiSubjects.INFO, bucket, "", limit), limit),
+                answer -> answer.isSuccess() ? reader.apply(answer.json()) : Attempt.failed(answer.numberedProblem()));
     }
 
     @Override
@@ -256,7 +252,8 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
                 () -> repeat(bucket, limit -> batch(bucket, start + "\"batch\":1}", limit, limit)).entries().stream()
                         .findFirst(),
                 limit -> decodeLeader(
-                        bucket, await(requestApi("STREAM.MSG.GET", bucket, start + "\"next_by_subj\":\">\"}", limit))));
+                        bucket,
+                        await(requestApi(ApiSubjects.LEADER_GET, bucket, start + "\"next_by_subj\":\">\"}", limit))));
     }
 
     @Override
@@ -281,10 +278,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
                                 first,
                                 revisions,
                                 limit,
-                                request -> sender.send(
-                                        "$JS.API.DIRECT.GET." + bucket.stream(),
-                                        request.getBytes(StandardCharsets.UTF_8),
-                                        limit),
+                                request -> requestApi(ApiSubjects.DIRECT_GET, bucket, request, limit),
                                 outcome -> decodeDirect(bucket, outcome))),
                 limit -> pageOfLeader(bucket, first, revisions, limit));
     }
@@ -302,7 +296,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
                     next,
                     Math.min(requests, size - entries.size()),
                     limit,
-                    request -> requestApi("STREAM.MSG.GET", bucket, request, limit),
+                    request -> requestApi(ApiSubjects.LEADER_GET, bucket, request, limit),
                     outcome -> decodeLeader(bucket, outcome));
             Page part = attempt.value();
             if (part == null) {
@@ -373,7 +367,7 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
         Subscription answers = connection.subscribe(inbox);
         try {
             connection.publish(
-                    "$JS.API.DIRECT.GET." + bucket.stream(), inbox, request.getBytes(StandardCharsets.UTF_8));
+                    ApiSubjects.DIRECT_GET + bucket.stream(), inbox, request.getBytes(StandardCharsets.UTF_8));
             return collect(bucket, answers, pause.toNanos(), nanoTime.getAsLong() + longest.toNanos());
         } finally {
             if (answers.isActive()) {
@@ -395,11 +389,11 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
             long predecessor = EntryDecoder.number(message.getHeaders(), "Nats-Last-Sequence");
             if (message.isStatusMessage()) {
                 int code = message.getStatus().getCode();
-                if (code == NOT_FOUND && entries.isEmpty()) {
+                if (code == Status.NOT_FOUND_CODE && entries.isEmpty()) {
                     return Attempt.of(new Page(entries, 0));
                 }
                 long remaining = EntryDecoder.number(message.getHeaders(), "Nats-Num-Pending");
-                return code == END_OF_BATCH && predecessor == last && remaining >= 0
+                return code == Status.EOB_CODE && predecessor == last && remaining >= 0
                         ? Attempt.of(new Page(entries, remaining))
                         : Attempt.failed(status(message));
             }
@@ -413,18 +407,13 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     }
 
     private CompletableFuture<RequestOutcome> requestApi(String call, KvBucket bucket, String request, Duration limit) {
-        return sender.send("$JS.API." + call + "." + bucket.stream(), request.getBytes(StandardCharsets.UTF_8), limit);
+        return sender.send(call + bucket.stream(), request.getBytes(StandardCharsets.UTF_8), limit);
     }
 
-    private static <T> Attempt<T> decodeApi(RequestOutcome outcome, Function<JsonValue, Attempt<T>> reader) {
-        if (!(outcome instanceof RequestOutcome.Answered answered)) {
-            return Attempt.failed(problem(outcome));
-        }
-        try {
-            return reader.apply(JsonParser.parse(answered.message().getData()));
-        } catch (JsonParseException e) {
-            return Attempt.failed("the answer is not JSON: " + e.getMessage());
-        }
+    private static <T> Attempt<T> decodeApi(RequestOutcome outcome, Function<ApiAnswer, Attempt<T>> reader) {
+        return outcome instanceof RequestOutcome.Answered answered
+                ? reader.apply(ApiAnswer.parse(answered.message().getData()))
+                : Attempt.failed(problem(outcome));
     }
 
     private static RequestOutcome ask(Supplier<CompletableFuture<RequestOutcome>> request, Duration limit)
@@ -496,20 +485,16 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
 
     /** @throws DamagedBucketException when a damaged replica leads */
     private Attempt<Lead> wholeLead(KvBucket bucket, Duration limit) throws InterruptedException {
-        return decodeApi(ask(() -> requestApi("STREAM.INFO", bucket, "", limit), limit), info -> {
-            Optional<ApiError> error = ApiError.in(info);
-            if (error.isPresent()) {
-                return Attempt.failed(error.get().toString());
-            }
-            JsonValue cluster = JsonValueUtils.readObject(info, "cluster");
-            String leader = JsonValueUtils.readString(cluster, "leader", "");
+        return askInfo(bucket, limit, info -> {
+            ServerJson cluster = info.object("cluster");
+            String leader = cluster.text("leader");
             if (leader.isEmpty()) {
                 return Attempt.failed("it has no leader");
             }
             if (damage.serversOf(bucket.stream()).contains(leader)) {
                 throw DamagedBucketException.ledBy(bucket, leader);
             }
-            return Attempt.of(new Lead(leader, JsonValueUtils.readString(cluster, "leader_since", "")));
+            return Attempt.of(new Lead(leader, cluster.text("leader_since")));
         });
     }
 

@@ -3,20 +3,20 @@ package io.unibus.store.kv;
 import io.nats.client.Message;
 import io.nats.client.NUID;
 import io.nats.client.impl.Headers;
-import io.nats.client.support.JsonParseException;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnavailableException;
+import io.unibus.store.nats.AnswerCode;
+import io.unibus.store.nats.ApiAnswer;
+import io.unibus.store.nats.ApiSubjects;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
@@ -50,6 +50,23 @@ public final class JetStreamWriter implements BucketWriter {
      * outcome unknown.
      */
     private static final int LAST_COPY = 20;
+
+    /**
+     * The errors after which a write is sent again. The server that answers so did not take the write, but another one that leads now
+     * may have.
+     */
+    private static final Set<AnswerCode> TRANSIENT = EnumSet.of(
+            AnswerCode.TOO_FEW_SERVERS,
+            AnswerCode.CLUSTER_UNAVAILABLE,
+            AnswerCode.NOT_LEADER,
+            AnswerCode.NO_RESOURCES,
+            AnswerCode.DISABLED_FOR_ACCOUNT,
+            AnswerCode.DISABLED,
+            AnswerCode.STREAM_OFFLINE,
+            AnswerCode.LAST_SEQUENCE_NOT_READY,
+            AnswerCode.SUBJECT_IN_FLIGHT,
+            AnswerCode.INCOMPLETE_BATCH,
+            AnswerCode.TOO_MANY_BATCHES);
 
     private final RequestSender sender;
     private final TaskTimer timer;
@@ -115,20 +132,16 @@ public final class JetStreamWriter implements BucketWriter {
     @Override
     public CompletableFuture<OptionalLong> purge(KvBucket bucket, String keys) {
         byte[] filter = ("{\"filter\":\"" + bucket.subject(keys) + "\"}").getBytes(StandardCharsets.UTF_8);
-        return sender.send("$JS.API.STREAM.PURGE." + bucket.stream(), filter, timeout)
-                .thenApply(JetStreamWriter::purged);
+        return sender.send(ApiSubjects.PURGE + bucket.stream(), filter, timeout).thenApply(JetStreamWriter::purged);
     }
 
     private static OptionalLong purged(RequestOutcome outcome) {
         if (outcome instanceof RequestOutcome.Answered answered) {
-            try {
-                JsonValue purge = JsonParser.parse(answered.message().getData());
-                return ApiError.in(purge).isPresent()
-                        ? OptionalLong.empty()
-                        : OptionalLong.of(JsonValueUtils.readLong(purge, "purged", 0));
-            } catch (JsonParseException e) {
-                throw new StoreUnavailableException("the answer to a purge is not JSON", e);
+            ApiAnswer purge = ApiAnswer.parse(answered.message().getData());
+            if (purge.code() == AnswerCode.NOT_JSON) {
+                throw new StoreUnavailableException("no server confirmed a purge: " + purge.problem(), null);
             }
+            return purge.isSuccess() ? OptionalLong.of(purge.json().number("purged")) : OptionalLong.empty();
         }
         throw new StoreUnavailableException("no server confirmed a purge: " + outcome, null);
     }
@@ -295,20 +308,13 @@ public final class JetStreamWriter implements BucketWriter {
         }
 
         private void handleAnswer(int copy, Message message) {
-            JsonValue ack;
-            try {
-                ack = JsonParser.parse(message.getData());
-            } catch (JsonParseException e) {
-                fail(unknown("the answer is not JSON", e));
+            ApiAnswer answer = ApiAnswer.parse(message.getData());
+            if (!answer.isSuccess()) {
+                handleError(copy, answer);
                 return;
             }
-            Optional<ApiError> error = ApiError.in(ack);
-            if (error.isPresent()) {
-                handleError(copy, error.get());
-                return;
-            }
-            long revision = JsonValueUtils.readLong(ack, "seq", 0);
-            if (revision <= 0 || !bucket.stream().equals(JsonValueUtils.readString(ack, "stream"))) {
+            long revision = answer.json().number("seq");
+            if (revision <= 0 || !bucket.stream().equals(answer.json().text("stream"))) {
                 fail(unknown("the answer is not an acknowledgement of " + bucket.stream(), null));
                 return;
             }
@@ -318,16 +324,16 @@ public final class JetStreamWriter implements BucketWriter {
 
         /**
          * Handles an error of the server. The copy still counts as open, since another server that leads now may have
-         * taken the write.
+         * taken the write. An answer that is not JSON counts as a fault of the server.
          */
-        private void handleError(int copy, ApiError error) {
-            if (error.isTransient()) {
-                sendAfterPause(copy, error.toString());
-            } else if (error.isConflict()) {
+        private void handleError(int copy, ApiAnswer error) {
+            if (TRANSIENT.contains(error.code())) {
+                sendAfterPause(copy, error.numberedProblem());
+            } else if (error.code() == AnswerCode.WRONG_LAST_SEQUENCE) {
                 result.complete(OptionalLong.empty());
             } else {
-                boolean others = open.get() > 1;
-                fail(others || error.isServerFault() ? unknown(error.toString(), null) : unavailable(error.toString()));
+                boolean mayBeTaken = open.get() > 1 || error.isServerFault();
+                fail(mayBeTaken ? unknown(error.numberedProblem(), null) : unavailable(error.numberedProblem()));
             }
         }
 

@@ -1,6 +1,6 @@
 /**
  * Reads and writes JetStream key-value buckets with the confirmation of a quorum. It depends on NATS and on
- * {@code io.unibus.store.errors}, and on nothing else of unibus.
+ * {@code store.nats}, {@code store.errors} and {@code store.thread}, and on nothing else of unibus.
  *
  * <p>The KV API of NATS reads from any replica, which may be stale, and leaves open whether a write that timed out has happened. This
  * package adds:

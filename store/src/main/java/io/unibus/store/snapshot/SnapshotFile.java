@@ -1,6 +1,8 @@
 package io.unibus.store.snapshot;
 
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.FileAccess;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -13,12 +15,9 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
@@ -99,7 +98,7 @@ public final class SnapshotFile implements SnapshotSource {
         try {
             try {
                 SnapshotSummary summary = writeNew(unfinished, coding, source, histories, progress);
-                publish(unfinished, target);
+                DurableFiles.publish(unfinished, target);
                 return summary;
             } finally {
                 Files.deleteIfExists(unfinished);
@@ -108,24 +107,6 @@ public final class SnapshotFile implements SnapshotSource {
             throw new SnapshotException(e.getFile() + " exists already and was left as it is: name another file", e);
         } catch (IOException e) {
             throw new SnapshotException("the snapshot cannot be written to " + path + ": " + reason(e), e);
-        }
-    }
-
-    /**
-     * Gives a complete file its name, durably. Never replaces a file.
-     *
-     * @throws FileAlreadyExistsException when a file has that name already
-     */
-    public static void publish(Path unfinished, Path target) throws IOException {
-        try {
-            Files.createLink(target, unfinished); // unlike a move, never replaces a file
-        } catch (FileAlreadyExistsException e) {
-            throw e;
-        } catch (IOException | UnsupportedOperationException e) { // as on FAT, which has no links
-            Files.move(unfinished, target);
-        }
-        try (FileChannel directory = FileChannel.open(target.resolveSibling("."))) {
-            directory.force(true);
         }
     }
 
@@ -199,11 +180,7 @@ public final class SnapshotFile implements SnapshotSource {
     private static SnapshotSummary writeNew(
             Path file, Coding coding, SnapshotSource source, HistorySource histories, ProgressListener progress)
             throws IOException {
-        Files.deleteIfExists(file); // left by a killed process with the same pid
-        try (FileChannel channel = FileChannel.open(
-                file,
-                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+        try (FileChannel channel = FileAccess.openDraft(file)) {
             SnapshotSummary summary = write(Channels.newOutputStream(channel), coding, source, histories, progress);
             channel.force(true);
             return summary;

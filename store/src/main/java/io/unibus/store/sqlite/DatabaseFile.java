@@ -1,5 +1,6 @@
 package io.unibus.store.sqlite;
 
+import io.unibus.protocol.internal.disk.FileAccess;
 import io.unibus.store.errors.StoreUnusableException;
 import java.io.File;
 import java.io.IOException;
@@ -273,7 +274,7 @@ final class DatabaseFile {
         }
         try {
             // SQLite gives -wal and -shm the mode of this file.
-            Files.createFile(path, PosixFilePermissions.asFileAttribute(PRIVATE));
+            FileAccess.createFile(path);
         } catch (FileAlreadyExistsException e) {
             requireWritable();
         } catch (IOException e) {

@@ -3,7 +3,7 @@ package io.unibus.store.sqlite;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.StoredFormat;
-import io.unibus.store.file.AtomicFile;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -68,7 +68,7 @@ record DatabaseMark(long id, long revision, long runs) {
     }
 
     void write(Path file) throws IOException {
-        AtomicFile.write(file, JsonWriter.object(json -> {
+        DurableFiles.rewritePrivate(file, JsonWriter.object(json -> {
             FORMAT.writeField(json);
             json.field("id", id);
             json.field("revision", revision);

@@ -1,10 +1,10 @@
 package io.unibus.store.sqlite;
 
 import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import io.unibus.store.LastImport;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
-import io.unibus.store.file.AtomicFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +41,7 @@ public final class LastImportFile {
             lines.write('\n');
         }
         try {
-            AtomicFile.write(of(database), lines.toByteArray());
+            DurableFiles.rewritePrivate(of(database), lines.toByteArray());
         } catch (IOException e) {
             throw new StoreUnavailableException(
                     of(database) + " cannot be written (" + e + "). To do: free space there, and try again", e);

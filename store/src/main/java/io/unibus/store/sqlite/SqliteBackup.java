@@ -1,14 +1,14 @@
 package io.unibus.store.sqlite;
 
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.FileAccess;
 import io.unibus.store.snapshot.SnapshotException;
-import io.unibus.store.snapshot.SnapshotFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,13 +38,12 @@ public final class SqliteBackup {
             try {
                 discard(unfinished); // left by a killed process
                 // SQLite writes into the empty file, so the copy has the right mode from the beginning.
-                Files.createFile(
-                        unfinished, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                FileAccess.createFile(unfinished);
                 vacuumInto(path, unfinished, timeout);
                 try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
                     written.force(true);
                 }
-                SnapshotFile.publish(unfinished, copy);
+                DurableFiles.publish(unfinished, copy);
                 return copy;
             } finally {
                 discard(unfinished);

@@ -1,5 +1,6 @@
 package io.unibus.store.sqlite;
 
+import io.unibus.protocol.internal.disk.FileAccess;
 import io.unibus.store.errors.StoreUnusableException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -110,8 +110,7 @@ public final class SqliteLibrary {
      * bytes equal those in the jar, because whoever can write the file or its directory can run code in this process.
      */
     static Path unpack(Path directory) throws IOException {
-        Files.createDirectories(
-                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        FileAccess.createDirectories(directory);
         Path real = directory.toRealPath();
         String name = LibraryLoaderUtil.getNativeLibName();
         byte[] packed = packed(LibraryLoaderUtil.getNativeLibResourcePath() + "/" + name);

@@ -4,7 +4,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.StoredFormat;
-import io.unibus.store.file.AtomicFile;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.sqlite.MigrationMarkers;
 import java.io.IOException;
@@ -52,7 +52,7 @@ record MigrationJournal(String name, Instant begun) {
                 new MigrationJournal(UUID.randomUUID().toString(), now.truncatedTo(ChronoUnit.MILLIS));
         Path file = MigrationMarkers.migrating(database);
         try {
-            AtomicFile.write(file, migration.toJson());
+            DurableFiles.rewritePrivate(file, migration.toJson());
         } catch (IOException e) {
             throw new SnapshotException(
                     "nothing was written to the cluster, because " + file
@@ -67,7 +67,7 @@ record MigrationJournal(String name, Instant begun) {
     static void remove(Path database) {
         Path file = MigrationMarkers.migrating(database);
         try {
-            AtomicFile.delete(file);
+            DurableFiles.delete(file);
         } catch (IOException e) {
             throw new SnapshotException("the migration is complete, but " + file + " cannot be removed: " + e, e);
         }

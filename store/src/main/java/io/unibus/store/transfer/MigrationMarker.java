@@ -4,7 +4,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.StoredFormat;
-import io.unibus.store.file.AtomicFile;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.sqlite.MigrationMarkers;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public record MigrationMarker(Instant at, String source) {
             json.field("source", source);
         });
         try {
-            AtomicFile.write(file, content);
+            DurableFiles.rewritePrivate(file, content);
         } catch (IOException e) {
             throw new SnapshotException(
                     "everything is in the cluster, but " + file

@@ -2,6 +2,7 @@ package io.unibus.streams.jetstream;
 
 import io.nats.client.Message;
 import io.nats.client.support.Status;
+import io.unibus.store.nats.ApiSubjects;
 import java.io.IOException;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
@@ -18,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * publisher, which may have the same names.
  */
 final class DirectGet {
-    static final String API = "$JS.API.DIRECT.GET.";
 
     private final StreamReplies replies;
     private @Nullable Message reply;
@@ -29,7 +29,7 @@ final class DirectGet {
     }
 
     static DirectGet send(StreamReplies replies, String stream, MessageQuery query) {
-        replies.send(0, API + stream, null, query.toBytes());
+        replies.send(0, ApiSubjects.DIRECT_GET + stream, null, query.toBytes());
         return new DirectGet(replies);
     }
 

@@ -5,10 +5,12 @@ import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.nats.AnswerCode;
+import io.unibus.store.nats.ApiAnswer;
+import io.unibus.store.nats.ApiSubjects;
+import io.unibus.store.nats.ServerJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +34,6 @@ import java.util.stream.Collectors;
  * <p>{@link KeyedStream} adds values by key, and {@link StreamRestore} creates a stream from a backup.
  */
 public final class JetStreamClient {
-    static final String PURGE = "$JS.API.STREAM.PURGE.";
     private static final byte[] NO_OPTIONS = {};
     private static final int READ_COPIES = 4;
 
@@ -58,16 +59,16 @@ public final class JetStreamClient {
     /** Creates a stream, unless one of its name exists. */
     public Creation create(StreamConfiguration stream, Duration limit) {
         ApiAnswer answer = requests.withShortAttempts().exchange(limit, replies -> {
-            ApiAnswer first = replies.ask("$JS.API.STREAM.CREATE." + stream.getName(), stream.serialize());
+            ApiAnswer first = replies.ask(ApiSubjects.CREATE + stream.getName(), stream.serialize());
             if (first.code() == AnswerCode.UNHEARD) {
                 throw new IOException("JetStream does not answer");
             }
             return first;
         });
         return switch (answer.code()) {
-            case SUCCESS, NAME_IN_USE -> Creation.EXISTS;
+            case SUCCESS, NAME_IN_USE, RESTORED_NAME_IN_USE -> Creation.EXISTS;
             case TOO_FEW_SERVERS -> Creation.TOO_FEW_SERVERS;
-            default -> throw new StreamUnavailableException(answer.problem() + " (" + answer.errorNumber() + ")");
+            default -> throw new StreamUnavailableException(answer.numberedProblem());
         };
     }
 
@@ -131,12 +132,11 @@ public final class JetStreamClient {
         List<StreamStatus> all = new ArrayList<>();
         while (true) {
             byte[] request = JsonWriter.object(json -> json.field("offset", all.size()));
-            JsonValue page = requests.exchangeOnce(
-                    pageLimit,
-                    replies -> replies.ask("$JS.API.STREAM.LIST", request).requireSuccess());
-            List<JsonValue> streams = JsonValueUtils.readArray(page, "streams");
+            ServerJson page = requests.exchangeOnce(
+                    pageLimit, replies -> replies.ask(ApiSubjects.LIST, request).requireSuccess());
+            List<ServerJson> streams = page.objects("streams");
             streams.forEach(stream -> all.add(StreamStatus.of(stream)));
-            if (streams.isEmpty() || all.size() >= JsonValueUtils.readLong(page, "total", 0)) {
+            if (streams.isEmpty() || all.size() >= page.number("total")) {
                 return all;
             }
         }
@@ -190,25 +190,23 @@ public final class JetStreamClient {
      */
     public long subjects(String stream, String filter, long barrier, Supplier<Duration> limit, Consumer<String> found) {
         for (long offset = 0; ; ) {
-            JsonValue page = subjectPage(stream, filter, offset, barrier, limit.get());
-            Set<String> subjects = JsonValueUtils.readObject(JsonValueUtils.readObject(page, "state"), "subjects")
-                    .map
-                    .keySet();
+            ServerJson page = subjectPage(stream, filter, offset, barrier, limit.get());
+            Set<String> subjects = page.object("state").object("subjects").names();
             subjects.forEach(found);
             offset += subjects.size();
-            if (subjects.isEmpty() || offset >= JsonValueUtils.readLong(page, "total", 0)) {
+            if (subjects.isEmpty() || offset >= page.number("total")) {
                 return StreamStatus.of(page).last();
             }
         }
     }
 
-    private JsonValue subjectPage(String stream, String filter, long offset, long barrier, Duration limit) {
+    private ServerJson subjectPage(String stream, String filter, long offset, long barrier, Duration limit) {
         byte[] request = JsonWriter.object(json -> {
             json.field("subjects_filter", filter);
             json.field("offset", offset);
         });
         return requests.exchange(limit, replies -> {
-            JsonValue page = LeaderAnswer.ask(replies, stream, request).requireSuccess();
+            ServerJson page = LeaderAnswer.ask(replies, stream, request).requireSuccess();
             if (StreamStatus.of(page).last() < barrier) {
                 throw new IOException("the replica of " + stream + " lags");
             }
@@ -221,11 +219,9 @@ public final class JetStreamClient {
      * A server leaves that difference behind when it cuts a block off at a bad record.
      */
     public boolean countsMissingMessages(String stream, Duration limit) {
-        JsonValue page = subjectPage(stream, ">", 0, 0, limit);
-        long counted =
-                JsonValueUtils.readObject(JsonValueUtils.readObject(page, "state"), "subjects").map.values().stream()
-                        .mapToLong(count -> JsonValueUtils.getLong(count, 0))
-                        .sum();
+        ServerJson page = subjectPage(stream, ">", 0, 0, limit);
+        ServerJson subjects = page.object("state").object("subjects");
+        long counted = subjects.names().stream().mapToLong(subjects::number).sum();
         StreamStatus before = StreamStatus.of(page);
         long surplus = counted - before.messages();
         return surplus > 0 && surplus > status(stream, limit).last() - before.last();
@@ -234,10 +230,9 @@ public final class JetStreamClient {
     /** Returns the sequences that the server has missed in a stream's blocks since its start. The request lists all deleted ones too. */
     public List<Long> lostSequences(String stream, Duration limit) {
         byte[] request = JsonWriter.object(json -> json.field("deleted_details", true));
-        JsonValue info = requests.exchange(
+        ServerJson info = requests.exchange(
                 limit, replies -> LeaderAnswer.ask(replies, stream, request).requireSuccess());
-        return JsonValueUtils.readLongList(
-                JsonValueUtils.readObject(JsonValueUtils.readObject(info, "state"), "lost"), "msgs");
+        return info.object("state").object("lost").numbers("msgs");
     }
 
     /** Returns a message as the current leader has it; empty if there is none, or no stream. */
@@ -307,7 +302,8 @@ public final class JetStreamClient {
         if (through > 0) { // the server takes the sequence 1 for "all"
             byte[] request = JsonWriter.object(json -> json.field("seq", through + 1));
             requests.exchange(
-                    limit, replies -> replies.ask(PURGE + stream, request).requireSuccess());
+                    limit,
+                    replies -> replies.ask(ApiSubjects.PURGE + stream, request).requireSuccess());
         }
     }
 
@@ -315,8 +311,8 @@ public final class JetStreamClient {
     public void purgeSubject(String stream, String subject, long through, Duration limit) {
         requests.exchange(
                 limit,
-                replies ->
-                        replies.ask(PURGE + stream, purgeOf(subject, through)).unlessAbsent());
+                replies -> replies.ask(ApiSubjects.PURGE + stream, purgeOf(subject, through))
+                        .unlessAbsent());
     }
 
     static byte[] purgeOf(String filter, long through) {

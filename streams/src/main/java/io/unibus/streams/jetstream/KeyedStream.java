@@ -4,10 +4,12 @@ import io.nats.client.Message;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
 import io.nats.client.support.Status;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.store.nats.AnswerCode;
+import io.unibus.store.nats.ApiAnswer;
+import io.unibus.store.nats.ApiSubjects;
+import io.unibus.store.nats.ServerJson;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -37,8 +39,6 @@ public final class KeyedStream {
     public static final long PAGE_BYTES = 2L << 20;
 
     private static final String BARRIER = "barrier";
-    private static final int END_OF_BATCH = 204;
-    private static final int NOT_FOUND = 404;
     private static final int CHANGES_AT_ONCE = 256;
 
     /** The number of answers in a row that must fail at a value before it counts as damaged. */
@@ -80,9 +80,8 @@ public final class KeyedStream {
 
     /** Returns whether the stream was created. */
     public boolean exists() {
-        return !JsonValueUtils.readArray(
-                        ask("$JS.API.STREAM.NAMES", JsonWriter.object(json -> json.field("subject", prefix + ">"))),
-                        "streams")
+        return !ask(ApiSubjects.NAMES, JsonWriter.object(json -> json.field("subject", prefix + ">")))
+                .objects("streams")
                 .isEmpty();
     }
 
@@ -93,7 +92,7 @@ public final class KeyedStream {
     /** Returns a value that never changes, from any replica or else from the leader. Its time does not grow with the stream. */
     public Optional<byte[]> find(String key) {
         return exchange(replies -> {
-            replies.send(0, DirectGet.API + name + "." + prefix + key, null, new byte[0]);
+            replies.send(0, ApiSubjects.DIRECT_GET + name + "." + prefix + key, null, new byte[0]);
             Message direct = replies.next();
             if (!direct.isStatusMessage()) {
                 return Optional.of(direct.getData());
@@ -133,10 +132,10 @@ public final class KeyedStream {
             through.set(record.sequence());
         }
         int end = batch.end().getCode();
-        if (end != NOT_FOUND && end != END_OF_BATCH) {
+        if (end != Status.NOT_FOUND_CODE && end != Status.EOB_CODE) {
             throw new IOException(name + " cannot be read: " + batch.end().getMessage());
         }
-        return end == NOT_FOUND;
+        return end == Status.NOT_FOUND_CODE;
     }
 
     /**
@@ -174,7 +173,7 @@ public final class KeyedStream {
     /** Returns the sequence of a new barrier; 0 for a server without a cluster, which needs none. */
     private long writeBarrier() {
         return client.isInCluster(limit.get())
-                ? JsonValueUtils.readLong(ask(prefix + BARRIER, new byte[0]), "seq", Long.MAX_VALUE)
+                ? ask(prefix + BARRIER, new byte[0]).number("seq", Long.MAX_VALUE)
                 : 0;
     }
 
@@ -187,12 +186,13 @@ public final class KeyedStream {
             isWhole = batch.isLastMatch();
         }
         Status end = batch.end();
-        if (isWhole || (end.getCode() == NOT_FOUND && end.getMessage().equals("No Results"))) {
+        if (isWhole
+                || (end.getCode() == Status.NOT_FOUND_CODE && end.getMessage().equals("No Results"))) {
             return Optional.of(values);
         }
         long bytes =
                 values.values().stream().mapToLong(value -> value.data().length).sum();
-        if (isUnreadable(end) || (end.getCode() == END_OF_BATCH && bytes > PAGE_BYTES / 2)) {
+        if (isUnreadable(end) || (end.getCode() == Status.EOB_CODE && bytes > PAGE_BYTES / 2)) {
             return Optional.empty();
         }
         throw new IOException(name + " cannot be read: " + end.getMessage());
@@ -200,7 +200,7 @@ public final class KeyedStream {
 
     /** Returns whether a batch has ended at a value that the replica lists but cannot load: it was just replaced, or is damaged. */
     private static boolean isUnreadable(Status end) {
-        return end.getCode() == NOT_FOUND && end.getMessage().equals("Message Not Found");
+        return end.getCode() == Status.NOT_FOUND_CODE && end.getMessage().equals("Message Not Found");
     }
 
     private String keyOf(String subject) {
@@ -240,13 +240,13 @@ public final class KeyedStream {
     public void purge(Collection<String> filters, long through) {
         askAll(
                 filters.stream()
-                        .map(filter -> Map.entry(
-                                JetStreamClient.PURGE + name, JetStreamClient.purgeOf(prefix + filter, through)))
+                        .map(filter ->
+                                Map.entry(ApiSubjects.PURGE + name, JetStreamClient.purgeOf(prefix + filter, through)))
                         .toList(),
                 PURGES_AT_ONCE);
     }
 
-    private JsonValue ask(String subject, byte[] body) {
+    private ServerJson ask(String subject, byte[] body) {
         return exchange(replies -> replies.ask(subject, body).requireSuccess());
     }
 

@@ -1,11 +1,13 @@
 package io.unibus.streams.jetstream;
 
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.store.nats.ApiAnswer;
+import io.unibus.store.nats.ApiSubjects;
+import io.unibus.store.nats.ServerJson;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.ZonedDateTime;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Asks the leader of a stream for its state. The first answer to {@code STREAM.INFO} may be old: a replica that knows no leader
@@ -18,8 +20,6 @@ import java.util.List;
 final class LeaderAnswer {
     /** Followers answer a heartbeat each second, and elect another leader after four seconds at the earliest. */
     private static final Duration LEASE = Duration.ofMillis(3_500);
-
-    static final String API = "$JS.API.STREAM.INFO.";
 
     /** Longer than a deposed leader runs on before it gives up by itself. */
     private static final Duration RIVALRY = Duration.ofSeconds(30);
@@ -43,57 +43,54 @@ final class LeaderAnswer {
     /** Returns the first answer, which may be old. */
     static ApiAnswer askAny(StreamReplies replies, String stream, byte[] request)
             throws IOException, InterruptedException {
-        return replies.ask(API + stream, request);
+        return replies.ask(ApiSubjects.INFO + stream, request);
     }
 
     /** Returns whether an answer is of a server without a cluster, or of a leader that a majority still follows. */
     static boolean isCurrent(ApiAnswer answer) {
-        JsonValue cluster = JsonValueUtils.readValue(answer.json(), "cluster");
-        return cluster == null || (claimsLead(cluster) && hearsMajority(cluster));
+        ServerJson cluster = answer.json().object("cluster");
+        return !answer.json().has("cluster") || (claimsLead(cluster) && hearsMajority(cluster));
     }
 
     /** Returns whether a current leader is new, and has not heard some replica in its term. That one may still answer as the leader. */
     static boolean mayHaveRival(ApiAnswer current) {
-        JsonValue cluster = JsonValueUtils.readObject(current.json(), "cluster");
-        ZonedDateTime since = JsonValueUtils.readDate(cluster, "leader_since");
-        if (since == null) {
+        ServerJson cluster = current.json().object("cluster");
+        Optional<Instant> since = cluster.time("leader_since");
+        if (since.isEmpty()) {
             return false;
         }
-        Duration term = Duration.between(
-                since.toInstant(), StreamStatus.of(current.json()).time());
+        Duration term =
+                Duration.between(since.get(), StreamStatus.of(current.json()).time());
         return term.compareTo(RIVALRY) < 0 && countSilent(cluster, term) > 0;
     }
 
     /** Returns whether the stream has a subject that matches the {@code subjects_filter} of the request. */
     static boolean hasSubject(ApiAnswer answer) {
-        return JsonValueUtils.readLong(answer.json(), "total", 0) > 0;
+        return answer.json().number("total") > 0;
     }
 
     static boolean claimsLead(ApiAnswer answer) {
-        return claimsLead(JsonValueUtils.readObject(answer.json(), "cluster"));
+        return claimsLead(answer.json().object("cluster"));
     }
 
     /** Returns whether the answering server takes itself for the leader. A new one tells since when only after it has applied its log. */
-    private static boolean claimsLead(JsonValue cluster) {
-        String leader = JsonValueUtils.readString(cluster, "leader", "");
-        List<JsonValue> others = JsonValueUtils.readArray(cluster, "replicas");
-        boolean isCatchingUp = !others.isEmpty()
-                && JsonValueUtils.readValue(cluster, "raft_group") != null
-                && JsonValueUtils.readValue(cluster, "leader_since") == null;
+    private static boolean claimsLead(ServerJson cluster) {
+        String leader = cluster.text("leader");
+        List<ServerJson> others = cluster.objects("replicas");
+        boolean isCatchingUp = !others.isEmpty() && cluster.has("raft_group") && !cluster.has("leader_since");
         return !leader.isEmpty()
                 && !isCatchingUp
-                && others.stream().noneMatch(other -> leader.equals(JsonValueUtils.readString(other, "name")));
+                && others.stream().noneMatch(other -> leader.equals(other.text("name")));
     }
 
-    private static boolean hearsMajority(JsonValue cluster) {
-        return 2 * countSilent(cluster, LEASE)
-                <= JsonValueUtils.readArray(cluster, "replicas").size();
+    private static boolean hearsMajority(ServerJson cluster) {
+        return 2 * countSilent(cluster, LEASE) <= cluster.objects("replicas").size();
     }
 
     /** Counts the other replicas that the answering one has not heard for some time. */
-    private static long countSilent(JsonValue cluster, Duration time) {
-        return JsonValueUtils.readArray(cluster, "replicas").stream()
-                .mapToLong(other -> JsonValueUtils.readLong(other, "active", 0))
+    private static long countSilent(ServerJson cluster, Duration time) {
+        return cluster.objects("replicas").stream()
+                .mapToLong(other -> other.number("active"))
                 .filter(nanos -> nanos == 0 || nanos > time.toNanos()) // 0: this leader has never heard it
                 .count();
     }

@@ -2,6 +2,9 @@ package io.unibus.streams.jetstream;
 
 import io.nats.client.Message;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.store.nats.AnswerCode;
+import io.unibus.store.nats.ApiAnswer;
+import io.unibus.store.nats.ApiSubjects;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +39,8 @@ record LeaderGet(ApiAnswer message, ApiAnswer state) {
 
     private static LeaderGet ask(StreamReplies replies, String stream, MessageQuery query, byte[] stateOptions)
             throws IOException, InterruptedException {
-        replies.send(STATE, LeaderAnswer.API + stream, null, stateOptions);
-        replies.send(MESSAGE, LeaderMessage.API + stream, null, query.toBytes());
+        replies.send(STATE, ApiSubjects.INFO + stream, null, stateOptions);
+        replies.send(MESSAGE, ApiSubjects.LEADER_GET + stream, null, query.toBytes());
         ApiAnswer message = null;
         ApiAnswer state = null;
         while (message == null || state == null) {

@@ -5,6 +5,7 @@ import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.unibus.store.kv.Deadline;
+import io.unibus.store.nats.ApiAnswer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

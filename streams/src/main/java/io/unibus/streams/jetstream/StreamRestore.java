@@ -1,17 +1,17 @@
 package io.unibus.streams.jetstream;
 
 import io.nats.client.Connection;
-import io.nats.client.Message;
 import io.nats.client.api.StreamConfiguration;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.protocol.BusSubjects;
+import io.unibus.store.nats.AnswerCode;
+import io.unibus.store.nats.ApiAnswer;
+import io.unibus.store.nats.ApiSubjects;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.SnapshotHistory;
 import io.unibus.store.snapshot.SnapshotMessage;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates a stream with JetStream's restore, the only request that lets a client set the sequences and times of
@@ -41,15 +41,15 @@ public final class StreamRestore {
         String state = "{\"first_seq\":" + head.map(SnapshotMessage::position).orElse(history.last() + 1)
                 + ",\"last_seq\":" + history.last() + "}";
         String request = "{\"config\":" + stream.toJson() + ",\"state\":" + state + "}";
-        ApiAnswer begun = ask("$JS.API.STREAM.RESTORE." + stream.getName(), request.getBytes(StandardCharsets.UTF_8));
-        if (begun.code() == AnswerCode.NAME_IN_USE) {
+        ApiAnswer begun = ask(ApiSubjects.RESTORE + stream.getName(), request.getBytes(StandardCharsets.UTF_8));
+        if (begun.code() == AnswerCode.NAME_IN_USE || begun.code() == AnswerCode.RESTORED_NAME_IN_USE) {
             return Creation.EXISTS;
         }
         if (begun.code() == AnswerCode.TOO_FEW_SERVERS) {
             return Creation.TOO_FEW_SERVERS;
         }
         requireNoError(begun);
-        String inbox = JsonValueUtils.readString(begun.json(), "deliver_subject", "");
+        String inbox = begun.json().text("deliver_subject");
         RestoreArchive archive =
                 new RestoreArchive(BusSubjects.written(history.room()), chunk -> requireNoError(ask(inbox, chunk)));
         archive.begin(state);
@@ -63,11 +63,8 @@ public final class StreamRestore {
 
     private ApiAnswer ask(String subject, byte[] request) {
         try {
-            @Nullable Message answer = connection.request(subject, request, limit);
-            if (answer == null) {
-                throw new StreamUnavailableException("the server does not answer");
-            }
-            return ApiAnswer.of(answer);
+            return ApiAnswer.request(connection, subject, request, limit)
+                    .orElseThrow(() -> new StreamUnavailableException("the server does not answer"));
         } catch (IllegalStateException e) {
             throw new StreamUnavailableException(String.valueOf(e.getMessage()));
         } catch (InterruptedException e) {
@@ -76,7 +73,7 @@ public final class StreamRestore {
     }
 
     private static void requireNoError(ApiAnswer answer) {
-        if (answer.code() != AnswerCode.SUCCESS) {
+        if (!answer.isSuccess()) {
             throw new StreamUnavailableException(answer.problem());
         }
     }

@@ -1,10 +1,8 @@
 package io.unibus.streams.jetstream;
 
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.store.nats.ServerJson;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The state of a stream, with parts of its configuration.
@@ -32,33 +30,29 @@ public record StreamStatus(
     /** A replica, and the number of operations that it lacks. */
     public record Lag(String server, long operations) {}
 
-    static StreamStatus of(JsonValue info) {
-        JsonValue config = JsonValueUtils.readObject(info, "config");
-        JsonValue state = JsonValueUtils.readObject(info, "state");
-        long messages = JsonValueUtils.readLong(state, "messages", 0);
-        long last = JsonValueUtils.readLong(state, "last_seq", 0);
+    static StreamStatus of(ServerJson info) {
+        ServerJson config = info.object("config");
+        ServerJson state = info.object("state");
+        long messages = state.number("messages");
+        long last = state.number("last_seq");
         return new StreamStatus(
-                JsonValueUtils.readString(config, "name", ""),
-                JsonValueUtils.readInteger(config, "num_replicas", 0),
-                JsonValueUtils.readLong(config, "max_bytes", 0),
-                Math.max(1, JsonValueUtils.readLong(config, "first_seq", 0)),
+                config.text("name"),
+                config.integer("num_replicas", 0),
+                config.number("max_bytes"),
+                Math.max(1, config.number("first_seq")),
                 messages,
-                JsonValueUtils.readLong(state, "bytes", 0),
-                messages == 0 ? last + 1 : JsonValueUtils.readLong(state, "first_seq", 0),
+                state.number("bytes"),
+                messages == 0 ? last + 1 : state.number("first_seq"),
                 last,
-                Optional.ofNullable(JsonValueUtils.readDate(info, "ts"))
-                        .map(Instant::from)
-                        .orElse(Instant.EPOCH),
-                JsonValueUtils.readString(JsonValueUtils.readObject(info, "cluster"), "leader", ""),
-                lagsIn(JsonValueUtils.readObject(info, "cluster")));
+                info.time("ts").orElse(Instant.EPOCH),
+                info.object("cluster").text("leader"),
+                lagsIn(info.object("cluster")));
     }
 
-    private static List<Lag> lagsIn(JsonValue cluster) {
-        return JsonValueUtils.readArray(cluster, "replicas").stream()
-                .filter(replica -> !JsonValueUtils.readBoolean(replica, "offline")
-                        && !JsonValueUtils.readBoolean(replica, "current"))
-                .map(replica -> new Lag(
-                        JsonValueUtils.readString(replica, "name", ""), JsonValueUtils.readLong(replica, "lag", 0)))
+    private static List<Lag> lagsIn(ServerJson cluster) {
+        return cluster.objects("replicas").stream()
+                .filter(replica -> !replica.flag("offline") && !replica.flag("current"))
+                .map(replica -> new Lag(replica.text("name"), replica.number("lag")))
                 .toList();
     }
 }

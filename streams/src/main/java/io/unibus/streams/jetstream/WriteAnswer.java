@@ -1,7 +1,8 @@
 package io.unibus.streams.jetstream;
 
 import io.nats.client.Message;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.store.nats.AnswerCode;
+import io.unibus.store.nats.ApiAnswer;
 
 /**
  * The answer of a stream to a message, or to an atomic batch.
@@ -12,11 +13,11 @@ import io.nats.client.support.JsonValueUtils;
 public record WriteAnswer(AnswerCode code, long sequence, String problem) {
     public static WriteAnswer of(Message reply) {
         ApiAnswer answer = ApiAnswer.of(reply);
-        long sequence = JsonValueUtils.readLong(answer.json(), "seq", 0);
-        if (answer.code() != AnswerCode.SUCCESS) {
+        long sequence = answer.json().number("seq");
+        if (!answer.isSuccess()) {
             return new WriteAnswer(answer.code(), sequence, answer.problem());
         }
-        if (JsonValueUtils.readBoolean(answer.json(), "duplicate")) {
+        if (answer.json().flag("duplicate")) {
             return new WriteAnswer(AnswerCode.DUPLICATE, sequence, "");
         }
         return sequence > 0

@@ -2,7 +2,8 @@ package io.unibus.streams.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.nats.client.support.JsonParser;
+import io.unibus.store.nats.ApiAnswer;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,7 +14,7 @@ final class LeaderAnswerTest {
         String info = """
                 {"cluster": {"leader": "a", "replicas": [{"name": "b", "active": %d}, {"name": "c", "active": %d}]}}
                 """.formatted(first, second);
-        assertThat(LeaderAnswer.isCurrent(new ApiAnswer(AnswerCode.SUCCESS, "", JsonParser.parseUnchecked(info))))
+        assertThat(LeaderAnswer.isCurrent(ApiAnswer.parse(info.getBytes(StandardCharsets.UTF_8))))
                 .isEqualTo(isCurrent);
     }
 }

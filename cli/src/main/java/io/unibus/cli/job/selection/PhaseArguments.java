@@ -3,6 +3,7 @@ package io.unibus.cli.job.selection;
 import io.unibus.cli.value.StateArgument;
 import io.unibus.client.job.JobPhase;
 import io.unibus.gateway.view.JsonViews;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Stack;
@@ -19,7 +20,7 @@ public final class PhaseArguments implements IParameterPreprocessor, ITypeConver
 
     @Override
     public JobPhase convert(String text) {
-        return phase(text)
+        return phase(text.toLowerCase(Locale.ROOT))
                 .orElseThrow(() -> new TypeConversionException("it must be " + NAMES + ", not '" + text + "'"));
     }
 

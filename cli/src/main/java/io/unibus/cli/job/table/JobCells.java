@@ -94,12 +94,17 @@ public final class JobCells {
         return "by " + member(pause.member(), pause.name()) + " at " + time(pause.since());
     }
 
-    /** Returns the attempts, without their limit if a time bounds them, or if the first worker may still replace the default. */
+    /**
+     * Returns the attempts, without their limit if a time bounds them, or if the first worker may still replace the default. An ended job
+     * does not tell what has bounded them, so it shows only a limit that it has reached.
+     */
     public static String attempts(JobDetails job) {
         JobInfo info = job.info();
         boolean isUndecided = info.attempts() == 0
                 && info.maxAttempts() == JobRequest.to(info.service()).attempts();
-        return info.attempts() + (isUndecided || job.retryUntil().isPresent() ? "" : "/" + info.maxAttempts());
+        boolean hasEndedEarly = job.ended().isPresent() && info.attempts() < info.maxAttempts();
+        return info.attempts()
+                + (isUndecided || hasEndedEarly || job.retryUntil().isPresent() ? "" : "/" + info.maxAttempts());
     }
 
     public static String time(Instant time) {

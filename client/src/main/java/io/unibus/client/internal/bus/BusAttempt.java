@@ -25,9 +25,6 @@ final class BusAttempt {
     /** The same for what comes before the first packet: looking up the name, and loading classes. */
     private static final Duration PREPARATION = Duration.ofSeconds(1);
 
-    /** The head start through a proxy: longer, since a direct connection is only for a proxy that fails. */
-    private static final Duration PROXY_HEAD_START = Duration.ofSeconds(2);
-
     /** A last bound, for a slow lookup or a name with many addresses. jnats limits the time for each address. */
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
@@ -74,7 +71,7 @@ final class BusAttempt {
 
     @Override
     public String toString() {
-        return address + proxy.map(used -> " through " + used).orElse("");
+        return address.toString();
     }
 
     BusTransport transport() {
@@ -161,7 +158,7 @@ final class BusAttempt {
     /** Notes that a connection is about to be made, and how it is ended early. */
     synchronized void dials(Runnable end) {
         hangUp = end;
-        silentFrom = System.nanoTime() + (proxy.isPresent() ? PROXY_HEAD_START : HEAD_START).toNanos();
+        silentFrom = System.nanoTime() + HEAD_START.toNanos();
     }
 
     /**

@@ -55,9 +55,7 @@ final class BusDialer {
         for (URI address : inOrder(servers.addresses())) {
             boolean hasWorked = worked.contains(address);
             BiPredicate<String, String> isExpected = (id, name) -> servers.expects(address, id, name, hasWorked);
-            for (Optional<HttpProxy> way : waysTo(address)) {
-                race.waiting.add(new BusAttempt(address, way, tls, isExpected));
-            }
+            race.waiting.add(new BusAttempt(address, proxyFor(address), tls, isExpected));
         }
         try {
             return race.run();
@@ -66,11 +64,8 @@ final class BusDialer {
         }
     }
 
-    /** Returns the proxy for an address if it has one, and then the direct way. */
-    private List<Optional<HttpProxy>> waysTo(URI address) {
-        Optional<HttpProxy> proxy =
-                BusTransport.of(address) == BusTransport.WEBSOCKET ? proxies.apply(address) : Optional.empty();
-        return proxy.isPresent() ? List.of(proxy, Optional.empty()) : List.of(proxy);
+    private Optional<HttpProxy> proxyFor(URI address) {
+        return BusTransport.of(address) == BusTransport.WEBSOCKET ? proxies.apply(address) : Optional.empty();
     }
 
     private List<URI> inOrder(List<URI> addresses) {

@@ -18,9 +18,16 @@ final class BusUnreachedException extends IOException {
 
     private BusUnreachedException(Map<BusAttempt, IOException> failures) {
         super(failures.entrySet().stream()
-                .map(failure -> failure.getKey() + " (" + failure.getValue().getMessage() + ")")
+                .map(failure -> describe(failure.getKey(), failure.getValue()))
                 .collect(Collectors.joining(", ")));
         this.distrusted = firstDistrusted(failures).orElse(null);
+    }
+
+    private static String describe(BusAttempt attempt, IOException failure) {
+        String advice = attempt.proxy()
+                .map(proxy -> "; " + proxy.advice(attempt.address()))
+                .orElse("");
+        return attempt + " (" + failure.getMessage() + advice + ")";
     }
 
     /** Returns the refusal of the login if a server has refused it, or else the sum of the failures. */

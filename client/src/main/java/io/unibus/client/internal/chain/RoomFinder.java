@@ -55,7 +55,7 @@ public final class RoomFinder {
                         chains.awaited().has(name)
                                 ? "You have not been admitted to " + name + " yet; `unibus join` with the invitation"
                                         + " string waits for that, or says why not."
-                                : "You are not a member of a room with the id or subject " + name
+                                : "You are not a member of a room with the id or subject %.300s".formatted(name)
                                         + "; `unibus room list` shows your rooms."));
     }
 

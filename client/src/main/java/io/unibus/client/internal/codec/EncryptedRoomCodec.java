@@ -12,6 +12,7 @@ import io.unibus.protocol.frame.FrameReceiver;
 import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.FrameRules;
 import io.unibus.protocol.frame.FrameSealer;
+import io.unibus.protocol.frame.OwnSignatures;
 import io.unibus.protocol.frame.ReplayGuard;
 import io.unibus.protocol.frame.ReplayMarks;
 import io.unibus.protocol.frame.SealedFrame;
@@ -36,7 +37,11 @@ public final class EncryptedRoomCodec implements RoomCodec {
     private @Nullable Epoch sealerEpoch;
 
     /** The identity that signs frames, and the source of the randomness of its sessions. */
-    public record FrameSigner(Endpoint endpoint, EndpointSigner signatures, SecureRandom random) {}
+    public record FrameSigner(Endpoint endpoint, OwnSignatures signatures, SecureRandom random) {
+        public static FrameSigner of(Endpoint endpoint, EndpointSigner signer, SecureRandom random) {
+            return new FrameSigner(endpoint, new OwnSignatures(endpoint, signer), random);
+        }
+    }
 
     /** @param replays the frames that the lane has received */
     public EncryptedRoomCodec(

@@ -4,11 +4,12 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.file.FileProgress;
 import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.host.FileAccess;
-import io.unibus.client.internal.host.HostSystem;
 import io.unibus.client.internal.host.LocalFiles;
 import io.unibus.client.internal.runtime.ClientFailures;
-import io.unibus.client.internal.state.DurableFiles;
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.FileAccess;
+import io.unibus.protocol.internal.disk.FileLocks;
+import io.unibus.protocol.internal.disk.HostSystem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -37,7 +38,7 @@ final class FileSaver {
         Path part = Objects.requireNonNull(path.toAbsolutePath().getParent())
                 .toRealPath()
                 .resolve(".unibus-" + BinaryId.digestOf(key.getBytes(StandardCharsets.UTF_8)) + ".part");
-        FileChannel channel = WorkFiles.lock(part, FileAccess.like(path))
+        FileChannel channel = FileLocks.tryLock(part, FileAccess.like(path))
                 .orElseThrow(() -> new IOException("another download writes " + path + ": wait for it"));
         try (channel) {
             fill(channel, chunks, progress, file.size());

@@ -38,7 +38,7 @@ final class FileSeals implements AutoCloseable {
 
     FileSeals(FileContext room) {
         this.room = room;
-        this.frames = new QueueFrameOpener(room.epochs());
+        this.frames = new QueueFrameOpener(room.epochs(), room.signer().signatures());
     }
 
     SealedDescriptor seal(FileDescriptor descriptor) {

@@ -2,10 +2,11 @@ package io.unibus.client.internal.file;
 
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.internal.codec.binary.BinaryId;
-import io.unibus.client.internal.host.FileAccess;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.internal.disk.FileAccess;
+import io.unibus.protocol.internal.disk.FileLocks;
 import io.unibus.protocol.internal.file.SealedDescriptor;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -47,7 +48,7 @@ final class UploadJournal implements AutoCloseable {
         deleteBefore(now.minus(LIFETIME), directory);
         Path file = directory.resolve(
                 room + "." + BinaryId.digestOf(upload.name().getBytes(StandardCharsets.UTF_8)) + SUFFIX);
-        return WorkFiles.lock(file, FileAccess.ofPrivateFile(file)).map(channel -> new UploadJournal(file, channel));
+        return FileLocks.tryLock(file, FileAccess.ofPrivateFile(file)).map(channel -> new UploadJournal(file, channel));
     }
 
     private static void deleteBefore(Instant time, Path directory) {

@@ -1,6 +1,7 @@
 package io.unibus.client.internal.host;
 
 import io.unibus.protocol.internal.text.SavedText;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,9 +14,12 @@ import java.security.cert.CertificateFactory;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
-/** Reads a file of certificates: PEM, however it was saved or indented, or a binary form that Java knows. */
+/** Reads a file of certificates: PEM in UTF-8, which may be indented, or a binary form that Java knows. */
 public final class SavedCertificates {
     private static final int MAX_BYTES = 16 << 20;
+
+    /** The first byte of the binary forms. */
+    private static final byte DER_SEQUENCE = 0x30;
 
     private SavedCertificates() {}
 
@@ -31,7 +35,10 @@ public final class SavedCertificates {
         }
     }
 
-    private static byte[] tidied(byte[] content) {
+    private static byte[] tidied(byte[] content) throws UnclearTextException {
+        if (content.length > 0 && content[0] == DER_SEQUENCE) {
+            return content;
+        }
         String text = SavedText.of(content);
         int begin = text.indexOf("-----BEGIN ");
         if (begin < 0) {

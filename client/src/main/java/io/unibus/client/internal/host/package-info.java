@@ -1,7 +1,4 @@
-/**
- * The files and variables of this host, for the library, the commands and the node: typed paths, saved certificates, and how
- * operating systems differ in names, renaming, and who may read a file.
- */
+/** The files and variables of this host, for the library, the commands and the node: typed paths and saved certificates. */
 @NullMarked
 package io.unibus.client.internal.host;
 

@@ -2,6 +2,7 @@ package io.unibus.client.internal.http;
 
 import io.unibus.client.internal.host.SavedCertificates;
 import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -64,6 +65,8 @@ public final class AuthorityFile {
             return found;
         } catch (CertificateException e) {
             throw unusable(file, "does not hold certificates as PEM");
+        } catch (UnclearTextException e) {
+            throw new MalformedException("certificate", file + ": " + e.getMessage());
         } catch (NoSuchFileException e) {
             throw unusable(file, "does not exist");
         } catch (IOException e) {

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import javax.net.ssl.SSLContext;
 
-/** The connections to one node by one way. It has one for each request that is under way; idle ones close themselves. Thread-safe. */
+/** The connections to one node. It has one for each request that is under way; idle ones close themselves. Thread-safe. */
 final class ConnectionPool {
     private final URI url;
     private final Optional<HttpProxy> proxy;
@@ -32,10 +32,6 @@ final class ConnectionPool {
         this.trust = trust;
         this.connectTimeout = connectTimeout;
         this.progressTimeout = progressTimeout;
-    }
-
-    Duration connectTimeout() {
-        return connectTimeout;
     }
 
     NodeAnswer send(NodeRequest request) throws IOException, InterruptedException {

@@ -26,8 +26,9 @@ import javax.net.ssl.SSLSocket;
 /**
  * One connection of HTTP/1.1, which works on the calling thread. One thread uses it at a time; an interrupt closes it.
  *
- * <p>Loading and compiling {@code java.net.http} would cost a command more than its requests. {@code HttpURLConnection} can neither be
- * interrupted nor limit the time of a write, and a library would become a dependency of every program.
+ * <p>The usual clients fit worse. On Java 17, {@code java.net.http} takes three times the processor time to read 42 MiB over TLS, and
+ * hangs on a stalled body. {@code HttpURLConnection} can neither be interrupted nor limit the time of a write. With Apache HttpClient
+ * 5.6.5, an interrupt does not end a request, and an unread upload has no time limit. It also adds 2.3 MB and SLF4J to every program.
  */
 final class HttpConnection implements AutoCloseable {
     /** Shorter than a node's limit, so that no request meets the node's close. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.util.Optional;
 
 /**
@@ -14,7 +15,7 @@ import java.util.Optional;
  * @param authorization the value of the header {@code Proxy-Authorization}, which is a secret
  */
 public record HttpProxy(InetSocketAddress address, Optional<String> authorization) {
-    static final int PASSWORD_REQUIRED = 407;
+    private static final int PASSWORD_REQUIRED = 407;
 
     /** Returns the line of a request that has the password; empty text without one. */
     String loginHeader() {
@@ -29,12 +30,18 @@ public record HttpProxy(InetSocketAddress address, Optional<String> authorizatio
                 .getBytes(US_ASCII));
         int status = AnswerHead.read(in).status();
         if (status / 100 != 2) {
-            throw new IOException("it refuses a tunnel with " + explain(status));
+            throw new IOException("the proxy refuses a tunnel with " + explain(status));
         }
     }
 
+    /** Returns a clause for the failure of a connection to a node through this proxy. */
+    public String advice(URI node) {
+        return this + " was used; to connect directly, add " + node.getHost()
+                + " to NO_PROXY, or to http.nonProxyHosts if Java's properties name the proxy";
+    }
+
     static String explain(int status) {
-        return status + (status == PASSWORD_REQUIRED ? ", so check its user and password" : "");
+        return status + (status == PASSWORD_REQUIRED ? ", so check the proxy's user and password" : "");
     }
 
     @Override

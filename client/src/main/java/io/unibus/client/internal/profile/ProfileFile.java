@@ -2,9 +2,9 @@ package io.unibus.client.internal.profile;
 
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
-import io.unibus.client.internal.host.FileAccess;
 import io.unibus.client.internal.runtime.BoundedWaits;
-import io.unibus.client.internal.state.DurableFiles;
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.FileAccess;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.unibus.client.internal.profile;
 
 import io.unibus.client.internal.host.EmptyVariable;
-import io.unibus.client.internal.host.HostSystem;
 import io.unibus.client.internal.host.TypedPath;
-import io.unibus.client.internal.state.DurableFiles;
+import io.unibus.protocol.internal.disk.DurableFiles;
+import io.unibus.protocol.internal.disk.HostSystem;
 import io.unibus.protocol.internal.text.SavedText;
 import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;

@@ -62,16 +62,19 @@ public final class CheckedClock implements InstantSource {
     @GuardedBy("this")
     private Instant timeAt(Instant shown) {
         long nanos = nanoTime.getAsLong();
-        if (isWithin(MAX_STEP, Duration.between(origin.plusNanos(nanos), shown))) {
-            origin = shown.minusNanos(nanos);
+        Instant expected = origin.plusNanos(nanos);
+        if (Math.abs(shown.toEpochMilli() - expected.toEpochMilli()) > MAX_STEP.toMillis()) {
+            return expected;
         }
-        return origin.plusNanos(nanos);
+        origin = shown.minusNanos(nanos);
+        return shown;
     }
 
     /** Returns how far the host's clock is ahead of this one. */
     public synchronized Duration hostError() {
         Instant shown = host.instant();
-        return Duration.between(timeAt(shown), shown);
+        Instant time = timeAt(shown);
+        return time.equals(shown) ? Duration.ZERO : Duration.between(time, shown);
     }
 
     /** Returns false from a jump until a node has decided about it, and while all answers so far have had another time. */

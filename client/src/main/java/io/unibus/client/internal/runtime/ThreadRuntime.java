@@ -157,7 +157,11 @@ public final class ThreadRuntime implements ClientRuntime {
     @Override
     public boolean await(CompletableFuture<?> event, Duration limit) {
         try {
-            event.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            if (limit.equals(BoundedWaits.FOR_EVER)) {
+                event.get(); // a virtual thread would wake another to set its timer
+            } else {
+                event.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            }
             return true;
         } catch (TimeoutException | ExecutionException | CancellationException e) {
             return event.isDone();

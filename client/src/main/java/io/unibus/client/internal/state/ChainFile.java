@@ -10,6 +10,7 @@ import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -139,7 +140,7 @@ final class ChainFile {
 
     private String read(long offset) {
         try (InputStream in = Files.newInputStream(path)) {
-            return in.skip(offset) < offset ? "" : DurableFiles.completeLines(in.readAllBytes());
+            return in.skip(offset) < offset ? "" : StateFile.completeLines(in.readAllBytes());
         } catch (NoSuchFileException e) {
             return "";
         } catch (IOException e) {

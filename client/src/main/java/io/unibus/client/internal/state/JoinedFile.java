@@ -3,6 +3,7 @@ package io.unibus.client.internal.state;
 import io.unibus.client.StateDirectoryException;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ final class JoinedFile {
     }
 
     private String lines() {
-        return new StateFile(path).read().map(DurableFiles::completeLines).orElse("");
+        return new StateFile(path).read().map(StateFile::completeLines).orElse("");
     }
 
     private static boolean contains(String lines, RoomId room) {

@@ -3,6 +3,7 @@ package io.unibus.client.internal.state;
 import io.unibus.client.StateDirectoryException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.RightsTable;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

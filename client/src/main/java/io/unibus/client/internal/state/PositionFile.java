@@ -1,6 +1,7 @@
 package io.unibus.client.internal.state;
 
 import io.unibus.client.StateDirectoryException;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,7 +1,9 @@
 package io.unibus.client.internal.state;
 
 import io.unibus.client.StateDirectoryException;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,5 +40,15 @@ record StateFile(Path path) {
         } catch (IOException e) {
             throw new StateDirectoryException("cannot delete " + path + ": " + e, e);
         }
+    }
+
+    /**
+     * Returns the lines of a file that is appended to, without the rest of an interrupted write: an incomplete last
+     * line, or all from the first line with a zero byte, which is what blocks hold that never reached the disk.
+     */
+    static String completeLines(byte[] content) {
+        String text = new String(content, StandardCharsets.ISO_8859_1); // an encoding that accepts any bytes
+        int zero = text.indexOf(0);
+        return text.substring(0, text.lastIndexOf('\n', zero < 0 ? text.length() : zero) + 1);
     }
 }

@@ -3,14 +3,12 @@ package io.unibus.node.bus.access;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
-import io.nats.client.support.JsonParseException;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.node.bus.system.ConnectionId;
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.protocol.Endpoint;
+import io.unibus.store.nats.ServerJson;
 import io.unibus.store.thread.PeriodicService;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +18,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,14 +89,13 @@ final class ConnectionTracker implements AutoCloseable {
 
     private void handleEvent(Message event) {
         try {
-            JsonValue json = JsonParser.parse(event.getData());
-            @Nullable String server = JsonValueUtils.readString(JsonValueUtils.readObject(json, "server"), "id");
-            if (server == null) {
+            ServerJson json = ServerJson.parse(event.getData());
+            String server = json.object("server").text("id");
+            if (server.isEmpty()) {
                 return;
             }
             lastHeard.put(server, nanoTime.getAsLong());
-            ConnectionId id = new ConnectionId(
-                    server, JsonValueUtils.readLong(JsonValueUtils.readObject(json, "client"), "id", 0));
+            ConnectionId id = new ConnectionId(server, json.object("client").number("id"));
             if (event.getSubject().endsWith(".CONNECT")) {
                 registry.find(id).ifPresent(this::established);
             } else if (event.getSubject().endsWith(".DISCONNECT")) {
@@ -107,7 +103,7 @@ final class ConnectionTracker implements AutoCloseable {
             } else if (event.getSubject().endsWith(".SHUTDOWN")) {
                 registry.removeIf(connection -> connection.id().serverId().equals(server));
             }
-        } catch (JsonParseException e) {
+        } catch (IOException e) {
             log.debug("an event of a server is not JSON");
         }
     }

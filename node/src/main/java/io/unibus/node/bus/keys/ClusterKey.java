@@ -5,17 +5,15 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.client.SecretFile;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.protocol.StoredFormat;
+import io.unibus.protocol.internal.disk.DurableFiles;
 import io.unibus.protocol.internal.text.SavedText;
+import io.unibus.protocol.internal.text.UnclearTextException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.regex.Pattern;
@@ -104,6 +102,10 @@ public final class ClusterKey {
     }
 
     private static FatalException unusable(Path file, IOException e) {
+        if (e instanceof UnclearTextException unclear) {
+            return new FatalException(
+                    ExitCode.CONFIGURATION, "the cluster key " + file + " cannot be used: " + unclear.reason(), e);
+        }
         return new FatalException(
                 ExitCode.CONFIGURATION,
                 "the cluster key " + file + " cannot be used: " + e
@@ -144,8 +146,7 @@ public final class ClusterKey {
     }
 
     /**
-     * Creates the file with a new key. It is written to a temporary file of this call's own first, so that no file ever
-     * holds half a key.
+     * Creates the file with a new key. No reader sees half a key.
      *
      * @return false when another process has created the file meanwhile; its key is then used
      */
@@ -153,22 +154,11 @@ public final class ClusterKey {
         byte[] key = new byte[BYTES];
         random.nextBytes(key);
         String line = PREFIX + Base64.getUrlEncoder().withoutPadding().encodeToString(key) + "\n";
-        Path temporary = Files.createTempFile(
-                file.resolveSibling(""),
-                file.getFileName() + ".",
-                ".tmp",
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try {
-            try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                channel.write(ByteBuffer.wrap(line.getBytes(StandardCharsets.US_ASCII)));
-                channel.force(true);
-            }
-            Files.createLink(file, temporary); // unlike a move, never replaces a key
+            DurableFiles.linkPrivate(file, line.getBytes(StandardCharsets.US_ASCII));
             return true;
         } catch (FileAlreadyExistsException e) {
             return false;
-        } finally {
-            Files.delete(temporary);
         }
     }
 }

@@ -4,10 +4,10 @@ import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import io.nats.client.NKey;
-import io.nats.client.support.JsonValue;
 import io.nats.client.support.JwtUtils;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.system.RelayedConnections;
+import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -108,20 +108,25 @@ public final class AuthCalloutResponder {
         public void allow(BusPermissions permissions) {
             admitted.accept(request);
             String jwt = issueJwt(request.userKey(), user, account, permissions.toJson());
-            publish("\"jwt\":\"" + jwt + '"');
+            publish("jwt", jwt);
         }
 
         @Override
         public void refuse(String reason) {
-            publish("\"error\":" + new JsonValue(reason).toJson());
+            publish("error", reason);
         }
 
-        private void publish(String content) {
+        private void publish(String field, String value) {
+            byte[] claims = JsonWriter.object(json -> {
+                json.field(field, value);
+                json.field("type", "authorization_response");
+                json.field("version", 2);
+            });
             String answer = issueJwt(
                     request.userKey(),
                     request.userKey(),
                     request.connection().serverId(),
-                    '{' + content + ",\"type\":\"authorization_response\",\"version\":2}");
+                    new String(claims, StandardCharsets.UTF_8));
             try {
                 connection.publish(replyTo, answer.getBytes(StandardCharsets.US_ASCII));
             } catch (IllegalStateException e) {

@@ -1,9 +1,5 @@
 package io.unibus.node.bus.login;
 
-import io.nats.client.support.JsonParseException;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
 import io.nats.client.support.JwtUtils;
 import io.unibus.node.bus.system.ConnectionId;
 import io.unibus.node.bus.system.RelayedConnections;
@@ -11,6 +7,7 @@ import io.unibus.node.control.DenialReason;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.EndpointSignatures;
 import io.unibus.protocol.GrantRequest;
+import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import java.net.InetAddress;
@@ -18,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A server's request to decide whether a client may log in, or stay logged in after a reload of the configuration.
@@ -54,12 +50,13 @@ public record AuthRequest(
      */
     static AuthRequest parse(byte[] data, RelayedConnections relayed) {
         try {
-            JsonValue claims = JsonParser.parse(JwtUtils.getClaimBody(new String(data, StandardCharsets.US_ASCII)));
-            JsonValue nats = JsonValueUtils.readObject(claims, "nats");
-            JsonValue client = JsonValueUtils.readObject(nats, "client_info");
-            JsonValue options = JsonValueUtils.readObject(nats, "connect_opts");
-            JsonValue server = JsonValueUtils.readObject(nats, "server_id");
-            ConnectionId id = new ConnectionId(required(server, "id"), JsonValueUtils.readLong(client, "id", 0));
+            Optional<JsonObject> nats = claimsOf(data).object("nats");
+            Optional<JsonObject> client = nats.flatMap(it -> it.object("client_info"));
+            Optional<JsonObject> options = nats.flatMap(it -> it.object("connect_opts"));
+            Optional<JsonObject> server = nats.flatMap(it -> it.object("server_id"));
+            ConnectionId id = new ConnectionId(
+                    required(server, "id"),
+                    client.flatMap(it -> it.number("id")).orElse(0L));
             return new AuthRequest(
                     id,
                     text(server, "name").orElse(""),
@@ -73,19 +70,23 @@ public record AuthRequest(
                     text(options, "sig"),
                     text(client, "nonce"),
                     text(options, "auth_token").flatMap(GrantRequest::roomsOfToken));
-        } catch (JsonParseException | IllegalArgumentException | IndexOutOfBoundsException e) {
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new MalformedException("request", "the server's request is no JWT");
         }
     }
 
-    private static String required(JsonValue object, String name) {
+    private static JsonObject claimsOf(byte[] jwt) {
+        String body = JwtUtils.getClaimBody(new String(jwt, StandardCharsets.US_ASCII));
+        return JsonObject.parseAnswer(body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String required(Optional<JsonObject> object, String name) {
         return text(object, name)
                 .orElseThrow(() -> new MalformedException("request", "the server's request has no " + name));
     }
 
-    private static Optional<String> text(JsonValue object, String name) {
-        @Nullable String value = JsonValueUtils.readString(object, name);
-        return Optional.ofNullable(value).filter(text -> !text.isEmpty());
+    private static Optional<String> text(Optional<JsonObject> object, String name) {
+        return object.flatMap(it -> it.string(name)).filter(text -> !text.isEmpty());
     }
 
     /** Returns a copy that is small enough to be kept: who has logged in from where, with the proof. */

@@ -1,7 +1,6 @@
 package io.unibus.node.bus.system;
 
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.store.nats.ServerJson;
 import java.util.List;
 
 /**
@@ -13,36 +12,35 @@ public record AccountTraffic(long connections, long messagesIn, long messagesOut
     public static final AccountTraffic NONE = new AccountTraffic(0, 0, 0, 0, 0);
 
     /** Reads the answer to a {@code STATZ} request for one account. */
-    static AccountTraffic of(JsonValue answer) {
-        List<JsonValue> accounts = JsonValueUtils.readArray(JsonValueUtils.readObject(answer, "data"), "account_statz");
+    static AccountTraffic of(ServerJson answer) {
+        List<ServerJson> accounts = answer.object("data").objects("account_statz");
         if (accounts.isEmpty()) {
             return NONE;
         }
-        JsonValue account = accounts.get(0);
+        ServerJson account = accounts.get(0);
         return new AccountTraffic(
-                JsonValueUtils.readLong(account, "conns", 0),
+                account.number("conns"),
                 ofClients(account, "received", "msgs"),
                 ofClients(account, "sent", "msgs"),
                 ofClients(account, "received", "bytes"),
                 ofClients(account, "sent", "bytes"));
     }
 
-    private static long ofClients(JsonValue account, String direction, String unit) {
-        JsonValue all = JsonValueUtils.readObject(account, direction);
-        return JsonValueUtils.readLong(all, unit, 0)
-                - JsonValueUtils.readLong(JsonValueUtils.readObject(all, "routes"), unit, 0);
+    private static long ofClients(ServerJson account, String direction, String unit) {
+        ServerJson all = account.object(direction);
+        return all.number(unit) - all.object("routes").number(unit);
     }
 
     /** Reads the answer to a {@code CONNZ} request for one connection. */
-    static AccountTraffic ofConnection(JsonValue answer) {
-        return JsonValueUtils.readArray(JsonValueUtils.readObject(answer, "data"), "connections").stream()
+    static AccountTraffic ofConnection(ServerJson answer) {
+        return answer.object("data").objects("connections").stream()
                 .findFirst()
                 .map(one -> new AccountTraffic(
                         1,
-                        JsonValueUtils.readLong(one, "in_msgs", 0),
-                        JsonValueUtils.readLong(one, "out_msgs", 0),
-                        JsonValueUtils.readLong(one, "in_bytes", 0),
-                        JsonValueUtils.readLong(one, "out_bytes", 0)))
+                        one.number("in_msgs"),
+                        one.number("out_msgs"),
+                        one.number("in_bytes"),
+                        one.number("out_bytes")))
                 .orElse(NONE);
     }
 

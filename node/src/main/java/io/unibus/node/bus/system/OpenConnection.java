@@ -1,18 +1,17 @@
 package io.unibus.node.bus.system;
 
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.store.nats.ServerJson;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 
 /** A client's connection, as its server lists it. */
 public record OpenConnection(ConnectionId id, String name, boolean isWebSocket, Instant since) {
     /** Reads an entry of the answer to a {@code CONNZ} request. */
-    static OpenConnection of(String serverId, JsonValue entry) {
+    static OpenConnection of(String serverId, ServerJson entry) {
         return new OpenConnection(
-                new ConnectionId(serverId, JsonValueUtils.readLong(entry, "cid", 0)),
-                JsonValueUtils.readString(entry, "name", ""),
-                "websocket".equals(JsonValueUtils.readString(entry, "type")),
-                OffsetDateTime.parse(JsonValueUtils.readString(entry, "start")).toInstant());
+                new ConnectionId(serverId, entry.number("cid")),
+                entry.text("name"),
+                "websocket".equals(entry.text("type")),
+                OffsetDateTime.parse(entry.text("start")).toInstant());
     }
 }

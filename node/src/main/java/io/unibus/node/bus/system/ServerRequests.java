@@ -2,10 +2,8 @@ package io.unibus.node.bus.system;
 
 import io.nats.client.Connection;
 import io.nats.client.Message;
-import io.nats.client.support.JsonParseException;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.store.nats.ServerJson;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to the servers of the cluster, in the system account. Each is limited by {@link #LIMIT}, a reload by
@@ -52,7 +49,7 @@ public final class ServerRequests {
     /** Closes a connection. Completes with whether it existed; fails when the server does not answer. */
     public CompletableFuture<Boolean> kick(ConnectionId connection) {
         return request(connection.serverId(), "KICK", "{\"cid\":" + connection.number() + "}", LIMIT)
-                .thenApply(answer -> errorIn(answer).isEmpty());
+                .thenApply(answer -> !answer.has("error"));
     }
 
     /**
@@ -121,9 +118,7 @@ public final class ServerRequests {
         forEachConnection(
                 serverId,
                 account,
-                connection -> counts.put(
-                        JsonValueUtils.readLong(connection, "cid", 0),
-                        JsonValueUtils.readLong(connection, "subscriptions", 0)));
+                connection -> counts.put(connection.number("cid"), connection.number("subscriptions")));
         return counts;
     }
 
@@ -135,20 +130,20 @@ public final class ServerRequests {
         return open;
     }
 
-    private void forEachConnection(String serverId, String account, Consumer<JsonValue> action)
+    private void forEachConnection(String serverId, String account, Consumer<ServerJson> action)
             throws ExecutionException, InterruptedException {
         int offset = 0;
         long total;
         do {
             String payload =
                     "{\"acc\":\"" + account + "\",\"limit\":" + PAGE + ",\"offset\":" + offset + ",\"sort\":\"cid\"}";
-            JsonValue answer = request(serverId, "CONNZ", payload, LIMIT).get();
+            ServerJson answer = request(serverId, "CONNZ", payload, LIMIT).get();
             requireNoError(answer);
-            JsonValue data = JsonValueUtils.readObject(answer, "data");
-            JsonValueUtils.readArray(data, "connections").stream()
-                    .filter(entry -> !isOwn.test(new ConnectionId(serverId, JsonValueUtils.readLong(entry, "cid", 0))))
+            ServerJson data = answer.object("data");
+            data.objects("connections").stream()
+                    .filter(entry -> !isOwn.test(new ConnectionId(serverId, entry.number("cid"))))
                     .forEach(action);
-            total = JsonValueUtils.readLong(data, "total", 0);
+            total = data.number("total");
             offset += PAGE;
         } while (offset < total);
     }
@@ -167,14 +162,14 @@ public final class ServerRequests {
         if (answer.getData().length > MAX_BYTES) {
             return Optional.empty();
         }
-        JsonValue json = parse(answer);
+        ServerJson json = parse(answer);
         requireNoError(json);
-        return Optional.of(JsonValueUtils.readArray(JsonValueUtils.readObject(json, "data"), "connections").stream()
-                .flatMap(one -> JsonValueUtils.readStringList(one, "subscriptions_list").stream())
+        return Optional.of(json.object("data").objects("connections").stream()
+                .flatMap(one -> one.texts("subscriptions_list").stream())
                 .toList());
     }
 
-    private CompletableFuture<JsonValue> request(String serverId, String service, String payload, Duration limit) {
+    private CompletableFuture<ServerJson> request(String serverId, String service, String payload, Duration limit) {
         return requestMessage(serverId, service, payload, limit).thenApply(ServerRequests::parse);
     }
 
@@ -200,22 +195,17 @@ public final class ServerRequests {
         }
     }
 
-    private static JsonValue parse(Message answer) {
+    private static ServerJson parse(Message answer) {
         try {
-            return JsonParser.parse(answer.getData());
-        } catch (JsonParseException e) {
+            return ServerJson.parse(answer.getData());
+        } catch (IOException e) {
             throw new IllegalStateException("a server's answer is not JSON", e);
         }
     }
 
-    private static Optional<String> errorIn(JsonValue answer) {
-        @Nullable JsonValue error = JsonValueUtils.readValue(answer, "error");
-        return error == null || error.type == JsonValue.Type.NULL ? Optional.empty() : Optional.of(error.toString());
-    }
-
-    private static void requireNoError(JsonValue answer) {
-        errorIn(answer).ifPresent(error -> {
-            throw new IllegalStateException("a server refused a request: " + error);
-        });
+    private static void requireNoError(ServerJson answer) {
+        if (answer.has("error")) {
+            throw new IllegalStateException("a server refused a request: " + answer.object("error"));
+        }
     }
 }

@@ -1,7 +1,6 @@
 package io.unibus.node.bus.system;
 
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.store.nats.ServerJson;
 
 /**
  * The figures that a nats-server has counted since its start.
@@ -12,15 +11,15 @@ import io.nats.client.support.JsonValueUtils;
 public record ServerStatistics(
         long connections, long messagesIn, long messagesOut, long bytesIn, long bytesOut, long storedBytes) {
     /** Reads the answer to a {@code VARZ} request. */
-    static ServerStatistics of(JsonValue answer) {
-        JsonValue data = JsonValueUtils.readObject(answer, "data");
-        JsonValue jetStream = JsonValueUtils.readObject(JsonValueUtils.readObject(data, "jetstream"), "stats");
+    static ServerStatistics of(ServerJson answer) {
+        ServerJson data = answer.object("data");
+        ServerJson jetStream = data.object("jetstream").object("stats");
         return new ServerStatistics(
-                JsonValueUtils.readLong(data, "connections", 0),
-                JsonValueUtils.readLong(data, "in_msgs", 0),
-                JsonValueUtils.readLong(data, "out_msgs", 0),
-                JsonValueUtils.readLong(data, "in_bytes", 0),
-                JsonValueUtils.readLong(data, "out_bytes", 0),
-                JsonValueUtils.readLong(jetStream, "storage", 0));
+                data.number("connections"),
+                data.number("in_msgs"),
+                data.number("out_msgs"),
+                data.number("in_bytes"),
+                data.number("out_bytes"),
+                jetStream.number("storage"));
     }
 }

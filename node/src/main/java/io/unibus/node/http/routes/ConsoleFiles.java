@@ -21,6 +21,9 @@ public final class ConsoleFiles {
     private static final Map<String, String> MEDIA_TYPES =
             Map.of("js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
 
+    /** The script that builds elements, which the console shares with the room page. */
+    private static final String TOOLKIT = "/io/unibus/gateway/chat/dom.js";
+
     /** Allows nothing inline or from elsewhere, and no script to turn text into markup. */
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
@@ -52,7 +55,8 @@ public final class ConsoleFiles {
     }
 
     private static Optional<HttpAnswer> read(String name, String mediaType) {
-        try (InputStream file = ConsoleFiles.class.getResourceAsStream("console/" + name)) {
+        String resource = name.equals("dom.js") ? TOOLKIT : "console/" + name;
+        try (InputStream file = ConsoleFiles.class.getResourceAsStream(resource)) {
             if (file == null) {
                 return Optional.empty();
             }

@@ -4,6 +4,8 @@ import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.AttachmentKey;
 import io.undertow.util.Headers;
+import io.unibus.gateway.loopback.HeadErrorConduit;
+import io.unibus.node.http.exchange.Problem;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,7 +60,11 @@ public final class ListenerConnections {
      * @param release runs once, when the connection no longer counts for its address
      */
     void serve(StreamConnection connection, ChannelListener<StreamConnection> http, Runnable release) {
-        served.put(connection, new Served(HeadErrorConduit.install(connection), release));
+        HeadErrorConduit headErrors = HeadErrorConduit.install(
+                connection,
+                "16 KiB, 64 fields and 32 parameters",
+                detail -> Problem.of(400, "http-400", detail).answer().body().bytes());
+        served.put(connection, new Served(headErrors, release));
         connection.setCloseListener(closed -> leave(connection)); // XNIO adds each listener to the earlier ones
         http.handleEvent(connection);
     }

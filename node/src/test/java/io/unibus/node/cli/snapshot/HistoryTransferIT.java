@@ -213,6 +213,6 @@ final class HistoryTransferIT {
     }
 
     private CommandRun run(String command) {
-        return CommandRun.of(command.replace("DIR", directory.toString()));
+        return CommandRun.of(command.replace("DIR/", directory + "/"));
     }
 }

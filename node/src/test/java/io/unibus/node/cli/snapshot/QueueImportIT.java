@@ -61,6 +61,6 @@ final class QueueImportIT {
     }
 
     private CommandRun run(String words) {
-        return CommandRun.of(words.replace("DIR", directory.toString()));
+        return CommandRun.of(words.replace("DIR/", directory + "/"));
     }
 }

@@ -217,7 +217,7 @@ final class RestoredRevocationsTest {
     }
 
     private CommandRun succeed(String command) {
-        CommandRun run = CommandRun.of(command.replace("DIR", directory.toString()));
+        CommandRun run = CommandRun.of(command.replace("DIR/", directory + "/"));
         assertThat(run.exitCode()).as(run.err()).isZero();
         return run;
     }

@@ -177,6 +177,6 @@ final class QueueTransferIT {
     }
 
     private CommandRun run(String command) {
-        return CommandRun.of(command.replace("DIR", directory.toString()));
+        return CommandRun.of(command.replace("DIR/", directory + "/"));
     }
 }

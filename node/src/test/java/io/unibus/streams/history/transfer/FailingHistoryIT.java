@@ -207,6 +207,6 @@ final class FailingHistoryIT {
     }
 
     private static CommandRun run(String command) {
-        return CommandRun.of(command.replace("DIR", directory.toString()));
+        return CommandRun.of(command.replace("DIR/", directory + "/"));
     }
 }

@@ -99,7 +99,7 @@ final class StaleExportIT {
     }
 
     private void succeed(String command) {
-        CommandRun run = CommandRun.of(command.replace("DIR", directory.toString()));
+        CommandRun run = CommandRun.of(command.replace("DIR/", directory + "/"));
         assertThat(run.exitCode()).as(run.err()).isZero();
     }
 }

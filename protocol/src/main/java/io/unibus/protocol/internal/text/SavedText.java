@@ -1,18 +1,16 @@
 package io.unibus.protocol.internal.text;
 
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Turns a small file into text, whichever editor saved it: UTF-8 or UTF-16, with or without a byte order mark, with
- * any line ends. Bytes of another encoding become {@link #UNREADABLE}, so they do no harm in a comment.
- */
+/** Reads text that people have saved or pasted: UTF-8, with or without a byte order mark, and with any line ends. */
 public final class SavedText {
-    /** Stands for bytes that are not valid in the file's encoding. */
-    public static final char UNREADABLE = '\ufffd';
+    private static final String NOT_UTF_8 = "it is not text in UTF-8, but perhaps UTF-16 or Latin-1: save it as UTF-8";
 
     /** Files that were joined have a mark at the start of each part. */
     private static final Pattern MARK = Pattern.compile("(?md)^\ufeff+");
@@ -28,7 +26,7 @@ public final class SavedText {
     /**
      * Returns the text, with {@code \n} as its only line end, and overwrites the bytes, which may be a secret.
      *
-     * @throws UnclearTextException when there are more than {@code mostBytes}
+     * @throws UnclearTextException when there are more than {@code mostBytes}, or they are not UTF-8
      */
     public static String decode(byte[] content, int mostBytes) throws UnclearTextException {
         try {
@@ -41,10 +39,32 @@ public final class SavedText {
         }
     }
 
-    /** Returns the text, with {@code \n} as its only line end. */
-    public static String of(byte[] content) {
-        String text = new String(content, encodingOf(content));
-        return MARK.matcher(text.replace("\r\n", "\n").replace('\r', '\n')).replaceAll("");
+    /**
+     * Returns the text, with {@code \n} as its only line end.
+     *
+     * @throws UnclearTextException when it is not UTF-8
+     */
+    public static String of(byte[] content) throws UnclearTextException {
+        String text = utf8(content).replace("\r\n", "\n").replace('\r', '\n');
+        return MARK.matcher(text).replaceAll("");
+    }
+
+    /**
+     * Returns the characters as they are.
+     *
+     * @throws UnclearTextException when they are not UTF-8, or one is NUL, as in UTF-16 without a mark
+     */
+    public static String utf8(byte[] content) throws UnclearTextException {
+        String text;
+        try {
+            text = UTF_8.newDecoder().decode(ByteBuffer.wrap(content)).toString();
+        } catch (CharacterCodingException e) {
+            throw new UnclearTextException(NOT_UTF_8);
+        }
+        if (text.indexOf('\0') >= 0) {
+            throw new UnclearTextException(NOT_UTF_8);
+        }
+        return text;
     }
 
     /** Returns the key that a file holds, without comments, quotes and spaces. Only for keys that have none of these. */
@@ -73,21 +93,5 @@ public final class SavedText {
 
     static boolean isSpace(char c) {
         return Character.isWhitespace(c) || PASTED_SPACES.indexOf(c) >= 0;
-    }
-
-    /** Detects the encoding. Without a mark, UTF-16 shows in the first character, which is ASCII in all these files. */
-    private static Charset encodingOf(byte[] content) {
-        if (content.length < 2) {
-            return StandardCharsets.UTF_8;
-        }
-        int first = content[0] & 0xff;
-        int second = content[1] & 0xff;
-        if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
-            return StandardCharsets.UTF_16LE;
-        }
-        if ((first == 0xfe && second == 0xff) || (first == 0 && second != 0)) {
-            return StandardCharsets.UTF_16BE;
-        }
-        return StandardCharsets.UTF_8;
     }
 }

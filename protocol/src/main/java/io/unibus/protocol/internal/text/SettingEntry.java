@@ -41,7 +41,7 @@ public final class SettingEntry {
         String typed = text.substring(key.end());
         return new SettingEntry(
                 line,
-                SavedText.strip(unescape(line, readable(line, key.group(1)))),
+                SavedText.strip(unescape(line, key.group(1))),
                 typed,
                 unescape(line, typed).strip(),
                 lastPart - key.end());
@@ -65,7 +65,7 @@ public final class SettingEntry {
      * Returns the value as it is meant: without quotes around it, and without a comment, which begins at a {@code #}
      * after a space.
      *
-     * @throws UnclearTextException when a quote is not closed, or the value is in an unknown encoding
+     * @throws UnclearTextException when a quote is not closed
      */
     public String value() throws UnclearTextException {
         int start = 0;
@@ -74,7 +74,7 @@ public final class SettingEntry {
         }
         String quotes = start < typed.length() ? quotesLike(typed.charAt(start)) : "";
         if (quotes.isEmpty()) {
-            return SavedText.strip(unescape(line, readable(line, typed.substring(0, commentFrom(start)))));
+            return SavedText.strip(unescape(line, typed.substring(0, commentFrom(start))));
         }
         int close = unescapedIndexOf(quotes, start + 1);
         if (close == typed.length()) {
@@ -84,7 +84,7 @@ public final class SettingEntry {
             throw new UnclearTextException(
                     line, "text follows the closing quote: put one pair of quotes around the whole value, or none");
         }
-        return unescape(line, readable(line, typed.substring(start + 1, close)));
+        return unescape(line, typed.substring(start + 1, close));
     }
 
     private static String quotesLike(char c) {
@@ -113,13 +113,6 @@ public final class SettingEntry {
             at += typed.charAt(at) == '\\' ? 2 : 1;
         }
         return Math.min(at, typed.length());
-    }
-
-    private static String readable(int line, String text) throws UnclearTextException {
-        if (text.indexOf(SavedText.UNREADABLE) >= 0 || text.indexOf('\0') >= 0) {
-            throw new UnclearTextException(line, "it has characters in an unknown encoding: save the file as UTF-8");
-        }
-        return text;
     }
 
     private static String unescape(int line, String text) throws UnclearTextException {

@@ -10,7 +10,7 @@ public final class TypedZone {
     private TypedZone() {}
 
     /**
-     * Parses an offset, or the name of a zone in any case.
+     * Parses an offset such as {@code UTC+5:30}, or the name of a zone in any case. Its id is one that {@link ZoneId#of} takes.
      *
      * @throws IllegalArgumentException for any other text
      */
@@ -20,9 +20,9 @@ public final class TypedZone {
             return ZoneId.of(ZoneId.getAvailableZoneIds().stream()
                     .filter(name::equalsIgnoreCase)
                     .findAny()
-                    .orElse(name.toUpperCase(Locale.ROOT)));
+                    .orElse(name.toUpperCase(Locale.ROOT).replaceFirst("(?<=[+-])(?=\\d:)", "0")));
         } catch (DateTimeException e) {
-            throw new IllegalArgumentException("there is no time zone '" + name + "'" + advice(name), e);
+            throw new IllegalArgumentException("there is no time zone '%.100s'".formatted(name) + advice(name), e);
         }
     }
 

@@ -61,8 +61,6 @@ final class SettingLinesTest {
         assertRefused("a=\"secret\" more", "line 1: text follows the closing quote");
         assertRefused("a=secret # C:\\\nb=1", "line 1: the comment ends with \\");
         assertRefused("a=secret\\users", "line 1: \\u is not followed by four hexadecimal digits");
-        assertRefused("# \ufffd\na=secret\ufffd", "line 2: it has characters in an unknown encoding");
-        assertRefused("a=1\nb\0=\0secret", "line 2: it has characters in an unknown encoding");
     }
 
     private static void assertRefused(String text, String start) {

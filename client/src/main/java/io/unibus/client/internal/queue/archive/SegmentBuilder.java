@@ -19,6 +19,7 @@ public final class SegmentBuilder {
 
     private final BlockPacker jobs = new BlockPacker();
     private final BlockPacker values = new BlockPacker();
+    private long valuesLostUntil;
 
     public void add(LedgerJob job, Collection<ArchivedRecord> records) {
         BinaryOutput small = new BinaryOutput();
@@ -37,6 +38,16 @@ public final class SegmentBuilder {
         if (largeBytes.length > 0) {
             values.add(new BlockEntry(job.id(), new byte[0], largeBytes), job, none -> {});
         }
+    }
+
+    /** Notes that the log no longer has some records of a job. */
+    public void noteIncomplete(LedgerJob job) {
+        valuesLostUntil = Math.max(valuesLostUntil, job.ended());
+    }
+
+    /** Returns the latest end of an incomplete job, or 0. */
+    public long valuesLostUntil() {
+        return valuesLostUntil;
     }
 
     /** Returns whether further jobs belong into the next segment. */

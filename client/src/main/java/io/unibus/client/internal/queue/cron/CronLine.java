@@ -15,6 +15,10 @@ import java.util.Optional;
  *
  * <p>When the clocks change, a fixed time of day that is skipped ticks once at the end of the gap, and one that is
  * repeated ticks only the first time. A line for every hour or every few minutes follows real time.
+ *
+ * <p>Workers of all releases must agree on the ticks, and cron-utils 9.2.1 gives other ones. Over a year in Berlin, it loses the tick of
+ * {@code 30 2 * * *} when summer time begins. For midnight on odd days that are Mondays, with a step of 2 after the star of the day, it
+ * ticks 211 times instead of 27.
  */
 public final class CronLine {
     /** The longest wait for a date: 29 February falls on a given weekday at least once in 40 years. */
@@ -48,7 +52,7 @@ public final class CronLine {
             return ZoneId.of(zoneId);
         } catch (DateTimeException e) {
             throw new MalformedException(
-                    "time zone", "'" + zoneId + "' is unknown: use a name like Europe/Madrid or UTC");
+                    "time zone", "'%.100s' is unknown: use a name like Europe/Madrid or UTC".formatted(zoneId));
         }
     }
 

@@ -167,10 +167,14 @@ public final class LedgerJob {
 
     /** Returns its weight with its steps, errors and flow under the second rules. */
     public int wholeWeight() {
-        return weight()
-                + flow.weight()
-                + steps.stream().mapToInt(Step::weight).sum()
-                + failures.stream().mapToInt(Failure::weight).sum();
+        int whole = weight() + flow.weight();
+        for (Step step : steps) {
+            whole += step.weight();
+        }
+        for (Failure failure : failures) {
+            whole += failure.weight();
+        }
+        return whole;
     }
 
     Optional<BinaryId> key() {
@@ -244,8 +248,11 @@ public final class LedgerJob {
 
     /** Returns its submission, and the steps, results and signals that it pins. */
     public Stream<RecordRef> records() {
-        return Stream.of(Stream.of(source.record()), steps.stream().map(Step::value), flow.records().stream())
-                .flatMap(records -> records);
+        List<RecordRef> records = new ArrayList<>();
+        records.add(source.record());
+        steps.forEach(step -> records.add(step.value()));
+        records.addAll(flow.records());
+        return records.stream();
     }
 
     public List<Step> steps() {
@@ -263,9 +270,11 @@ public final class LedgerJob {
 
     /** Returns the names of its steps from an index on. */
     public List<String> stepNames(int from) {
-        return steps.subList(Math.min(from, steps.size()), steps.size()).stream()
-                .map(Step::name)
-                .toList();
+        List<String> names = new ArrayList<>();
+        for (int i = from; i < steps.size(); i++) {
+            names.add(steps.get(i).name());
+        }
+        return names;
     }
 
     /** Returns whether its last attempt before this one was evicted. */

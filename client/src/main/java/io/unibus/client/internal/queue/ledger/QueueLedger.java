@@ -7,7 +7,9 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.digest.Sha256Digest;
 import io.unibus.protocol.internal.queue.CheckpointManifest;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 
@@ -150,8 +152,8 @@ public final class QueueLedger {
     }
 
     private static void number(List<LedgerJob> ended) {
-        List<LedgerJob> ends =
-                ended.stream().distinct().filter(job -> !job.isOpen()).toList();
+        List<LedgerJob> ends = new ArrayList<>(new LinkedHashSet<>(ended));
+        ends.removeIf(LedgerJob::isOpen);
         for (int i = 0; i < ends.size(); i++) {
             ends.get(i).laterEnds = ends.size() - 1 - i;
         }

@@ -96,7 +96,8 @@ final class ArchiveRun {
 
     private void packGroup() {
         if (isGoing()) {
-            Map<RecordRef, ArchivedRecord> fetched = fetchLacking();
+            Set<RecordRef> gone = new HashSet<>();
+            Map<RecordRef, ArchivedRecord> fetched = fetchLacking(gone);
             for (Lacking one : group) {
                 if (segment.isFull()) { // other jobs of this frame may be in it, which a later run would only repeat
                     save(one.job().position() - 1);
@@ -106,6 +107,9 @@ final class ArchiveRun {
                         .flatMap(wanted -> Stream.ofNullable(fetched.get(wanted)))
                         .forEach(records::add);
                 segment.add(one.job().job(), records);
+                if (one.records().stream().anyMatch(gone::contains)) {
+                    segment.noteIncomplete(one.job().job());
+                }
             }
         }
         group.clear();
@@ -113,7 +117,8 @@ final class ArchiveRun {
         groupWeight = 0;
     }
 
-    private Map<RecordRef, ArchivedRecord> fetchLacking() {
+    /** Returns the records that the group lacks, and collects those that the log no longer has. */
+    private Map<RecordRef, ArchivedRecord> fetchLacking(Set<RecordRef> gone) {
         Map<RecordRef, ArchivedRecord> fetched = new HashMap<>();
         Set<RecordRef> results = new HashSet<>();
         List<RecordRef> lacking = new ArrayList<>();
@@ -122,7 +127,9 @@ final class ArchiveRun {
             one.job().job().result().ifPresent(results::add);
         }
         AtomicLong weight = new AtomicLong();
+        gone.addAll(lacking);
         fetcher.read(lacking, ArchivedRecord::find, (reference, record) -> {
+            gone.remove(reference);
             if (weight.addAndGet(record.weight()) <= MAX_WEIGHT_OF_JOB || results.contains(reference)) {
                 fetched.put(reference, record);
             }

@@ -3,10 +3,11 @@ package io.unibus.client.internal.queue.log;
 import io.unibus.client.job.JobRequest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Divides a list of jobs into those that stay for long and the others, which then need only a frame of each kind. The others may be written
@@ -26,11 +27,10 @@ public final class DelayOrder {
 
     /** Takes the next job of the list, and returns whether it will pin its frame for long. */
     public boolean stays(JobRequest job) {
-        List<Bond> bonds = Stream.concat(
-                        job.key().map(key -> new Bond(job.service(), true, key)).stream(),
-                        job.group().map(group -> new Bond(job.service(), false, group)).stream())
-                .toList();
-        boolean stays = bonds.stream().anyMatch(staying::contains)
+        List<Bond> bonds = new ArrayList<>(2);
+        job.key().ifPresent(key -> bonds.add(new Bond(job.service(), true, key)));
+        job.group().ifPresent(group -> bonds.add(new Bond(job.service(), false, group)));
+        boolean stays = !Collections.disjoint(staying, bonds)
                 || job.at()
                         .or(() -> job.delay().map(now::plus))
                         .filter(now.plus(LONG_DELAY)::isBefore)

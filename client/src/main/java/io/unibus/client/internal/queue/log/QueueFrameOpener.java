@@ -19,6 +19,7 @@ import io.unibus.protocol.frame.FrameRules;
 import io.unibus.protocol.frame.FrameSession;
 import io.unibus.protocol.frame.KnownChain;
 import io.unibus.protocol.frame.OpenedFrame;
+import io.unibus.protocol.frame.OwnSignatures;
 import io.unibus.protocol.frame.SealedFrame;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -36,13 +37,15 @@ public final class QueueFrameOpener implements AutoCloseable {
     private record Session(Epoch epoch, Endpoint sender, FrameSession session) {}
 
     private final RoomEpochs epochs;
+    private final OwnSignatures own;
     private final QueueMembers members;
 
     /** The least recently used first. */
     @GuardedBy("this")
     private final Map<Session, FrameOpener> openers = new LinkedHashMap<>(16, 0.75f, true);
 
-    public QueueFrameOpener(RoomEpochs epochs) {
+    public QueueFrameOpener(RoomEpochs epochs, OwnSignatures own) {
+        this.own = own;
         this.epochs = epochs;
         this.members = new QueueMembers(epochs);
     }
@@ -59,11 +62,12 @@ public final class QueueFrameOpener implements AutoCloseable {
     Optional<QueueBatch> batchOf(byte[] frame, long arrivedAt, Consumer<FrameRefusedException> onRefused) {
         try {
             OpenedFrame opened = open(frame, arrivedAt);
-            FrameHeader header = opened.header();
-            return opened.messages().stream()
-                    .filter(message -> message.type().equals(QueueBatch.TYPE))
-                    .findFirst()
-                    .flatMap(message -> decode(message, header));
+            for (var message : opened.messages()) {
+                if (message.type().equals(QueueBatch.TYPE)) {
+                    return decode(message, opened.header());
+                }
+            }
+            return Optional.empty();
         } catch (FrameRefusedException e) {
             onRefused.accept(e);
             return Optional.empty();
@@ -117,7 +121,7 @@ public final class QueueFrameOpener implements AutoCloseable {
         return openers.computeIfAbsent(
                         new Session(header.epoch(), header.sender(), header.session()),
                         first -> key.opener(header.sender(), header.session()))
-                .open(frame);
+                .open(frame, own);
     }
 
     /** Wipes the keys of the sessions. */

@@ -129,7 +129,8 @@ final class SegmentUploads {
         long lostUntil = values.isPresent()
                 ? 0
                 : valueBlocks.stream().mapToLong(JobBlock::lastEnd).max().orElse(0);
-        write(end, jobs, values, 0, lostUntil, jobs.isEmpty() ? lacksSpace() : lostUntil > 0);
+        boolean lacksSpace = jobs.isEmpty() ? lacksSpace() : lostUntil > 0;
+        write(end, jobs, values, 0, Math.max(lostUntil, segment.valuesLostUntil()), lacksSpace);
     }
 
     /** Notes that the jobs are lost which have left up to a position, and so before a time. */

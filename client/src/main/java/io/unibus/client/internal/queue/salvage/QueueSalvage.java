@@ -4,6 +4,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.queue.cron.CronLine;
+import io.unibus.client.internal.queue.cron.CronText;
 import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerValue;
@@ -258,7 +259,11 @@ public final class QueueSalvage implements JobSalvage {
                 if (!taken.contains(schedule.name())) {
                     JobRequest request =
                             requestOf(schedule.source(), reader.readSubmissions(List.of(schedule.source())), 0);
-                    target.schedule(schedule.name(), schedule.cron(), ZoneId.of(schedule.zone()), request);
+                    target.schedule(
+                            schedule.name(),
+                            CronText.unambiguous(schedule.cron()),
+                            ZoneId.of(schedule.zone()),
+                            request);
                 }
             }
         } catch (BulkSubmitException e) {

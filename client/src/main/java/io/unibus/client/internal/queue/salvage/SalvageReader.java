@@ -37,7 +37,7 @@ final class SalvageReader implements AutoCloseable {
 
     SalvageReader(QueueHost host) {
         this.host = host;
-        this.frames = new QueueFrameOpener(host.epochs());
+        this.frames = new QueueFrameOpener(host.epochs(), host.signer().signatures());
     }
 
     /** @param end the last position of the log when it was read */

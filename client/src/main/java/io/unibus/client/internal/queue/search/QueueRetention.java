@@ -39,8 +39,9 @@ public record QueueRetention(
         Optional<Instant> valuesLost = withinAge(host, archive.valuesLostUntil());
         List<String> warnings = new ArrayList<>();
         jobsLost.ifPresent(time -> warnings.add(lossOfJobs(host, time)));
-        valuesLost.ifPresent(time -> warnings.add("Large contents, steps and results of jobs that ended before "
-                + textOf(time) + " may be missing, since the archive had no space for them."));
+        valuesLost.ifPresent(
+                time -> warnings.add("Large contents, steps and results of jobs that ended before " + textOf(time)
+                        + " may be missing, since the archive had no space for them, or the log had lost them."));
         warningOfArchive(host, archive).ifPresent(warnings::add);
         warningOfKeys(host, state, keyFullness).ifPresent(warnings::add);
         double archiveFullness = archive.lacksSpace() ? Math.max(1, archive.fullness()) : archive.fullness();

@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.view;
 
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.cron.CronText;
 import io.unibus.client.internal.queue.flow.ChildSummary;
 import io.unibus.client.internal.queue.flow.SignalLabel;
 import io.unibus.client.internal.queue.ledger.JobRetries;
@@ -178,7 +179,7 @@ public final class QueueViews {
                 timeIf(!job.isOpen(), job.ended()),
                 job.isBeingCancelled(),
                 ifAny(marks.cover(job) ? "" : job.progress()),
-                job.steps().stream().map(LedgerJob.Step::name).toList(),
+                List.copyOf(job.stepNames(0)),
                 errorsOf(job),
                 job.origin().map(origin -> origin.parent().toString()),
                 childrenOf(job),
@@ -277,7 +278,7 @@ public final class QueueViews {
         JobSource source = schedule.source();
         return new Schedule(
                 schedule.name(),
-                schedule.cron(),
+                CronText.unambiguous(schedule.cron()),
                 schedule.zone(),
                 source.terms().service(),
                 Instant.ofEpochMilli(schedule.next()),

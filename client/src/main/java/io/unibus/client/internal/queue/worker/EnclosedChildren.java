@@ -49,6 +49,9 @@ final class EnclosedChildren {
 
     /** Returns the digests for the note of a step. Those beyond its places need other notes. */
     List<BinaryId> inside(String step, int places) {
+        if (spawned.isEmpty()) {
+            return List.of();
+        }
         List<BinaryId> all = spawned.entrySet().stream()
                 .filter(spawn -> step.equals(outerSteps.get(spawn.getKey())))
                 .flatMap(spawn -> spawn.getValue().stream())
@@ -60,7 +63,7 @@ final class EnclosedChildren {
     }
 
     List<BinaryId> surplus(int places) {
-        return surplus.stream().limit(places).toList();
+        return surplus.isEmpty() ? List.of() : surplus.stream().limit(places).toList();
     }
 
     void markStored(List<BinaryId> digests) {

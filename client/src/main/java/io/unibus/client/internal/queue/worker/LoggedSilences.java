@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue.worker;
 
 import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.LedgerWriter;
 import io.unibus.client.internal.queue.record.QueueBatch;
@@ -47,10 +48,13 @@ final class LoggedSilences {
     }
 
     private void heard(LedgerWriter writer, Stamp stamp) {
-        writer.held().stream()
-                .mapToLong(job -> job.terms().leaseMillis())
-                .min()
-                .ifPresent(lease -> holders.put(writer.id(), new Holder(stamp, lease, Optional.empty())));
+        long lease = Long.MAX_VALUE;
+        for (LedgerJob job : writer.held()) {
+            lease = Math.min(lease, job.terms().leaseMillis());
+        }
+        if (lease != Long.MAX_VALUE) {
+            holders.put(writer.id(), new Holder(stamp, lease, Optional.empty()));
+        }
     }
 
     /** Returns the nano time at which the last batch of a worker was read; 0 if none was. */

@@ -101,7 +101,7 @@ final class StepSpace {
     private long sentCharge;
 
     @GuardedBy("live")
-    private long sentWeight;
+    private int sentCount;
 
     @GuardedBy("live")
     private long reviewAt;
@@ -147,28 +147,31 @@ final class StepSpace {
         long margin = share == QueueShares.LEADER_STEP
                 ? 0
                 : Math.min(8L * one.charge, live.state().sizes().budget() / 8);
-        return live.state().space().staysWithin(share, sentWeight + OVERHEAD, sentCharge + one.charge + margin);
+        return live.state().space().staysWithin(share, (sentCount + 1L) * OVERHEAD, sentCharge + one.charge + margin);
     }
 
     @GuardedBy("live")
     private void send(Pending one) {
         PendingWrite write = log.writer().write(PendingWrite.of(one.step).noting(one.note));
         one.isSent = true;
+        sentCount++;
         sentCharge += one.charge;
-        sentWeight += OVERHEAD;
         var unused = write.effects().whenComplete((effects, failure) -> {
             synchronized (live) {
                 one.isSent = false;
+                sentCount--;
                 sentCharge -= one.charge;
-                sentWeight -= OVERHEAD;
-                if (failure != null) {
-                    remove(one).completeExceptionally(failure);
-                } else if (effects.get(0).verdict().kind() == RecordVerdict.Kind.FULL) {
+                if (failure == null && effects.get(0).verdict().kind() == RecordVerdict.Kind.FULL) {
                     one.attempt.space.keepStep(one.step);
                     one.retryAt = live.clock().now() + CHECK_INTERVAL;
-                } else {
-                    remove(one).complete(effects.get(0).verdict().kind() == RecordVerdict.Kind.APPLIED);
+                    return;
                 }
+                var unusedToo = remove(one);
+            }
+            if (failure != null) { // outside the monitor, which the handler needs next
+                one.isStored.completeExceptionally(failure);
+            } else {
+                one.isStored.complete(effects.get(0).verdict().kind() == RecordVerdict.Kind.APPLIED);
             }
         });
     }
@@ -194,7 +197,7 @@ final class StepSpace {
 
     void review() {
         synchronized (live) {
-            if (pending.stream().allMatch(one -> one.isSent)
+            if (sentCount == pending.size()
                     || !live.isCurrent()
                     || !live.clock().isDue(reviewAt)) {
                 return;

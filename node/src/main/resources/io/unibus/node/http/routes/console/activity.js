@@ -1,6 +1,7 @@
 // Small charts of GET /console/activity.
-import { heading, html, quiet, svg } from './dom.js';
+import { html, svg } from './dom.js';
 import { rounded, size } from './format.js';
+import { heading, quiet } from './parts.js';
 
 /**
  * @typedef {{time: string, seconds: number, requests: number, refusals: number, messages_in?: number, messages_out?: number,

@@ -1,7 +1,7 @@
 // How the node that answers is set up.
 /** @import { Status } from './status.js' */
-import { definitions, heading, quiet, state } from './dom.js';
 import { counted, day, duration, size } from './format.js';
+import { definitions, heading, quiet, state } from './parts.js';
 
 /** @param {Status} status */
 export function factsCard({ node, nats, bus_auth: mode, tls, backup, disk, health }) {

@@ -1,9 +1,10 @@
 // The tabs, the search and the pages of the lists. Only the page that is shown is asked for.
-/** @import { Failure } from './poll.js' */
+/** @import { Failure } from './requests.js' */
 /** @import { Content, Row, Table } from './tables.js' */
-import { byId, html, show, state } from './dom.js';
+import { byId, html, show } from './dom.js';
 import { number } from './format.js';
-import { NO_QUORUM, poll } from './poll.js';
+import { state } from './parts.js';
+import { NO_QUORUM, poll } from './requests.js';
 import { TABLES } from './tables.js';
 
 const PAGE_SIZE = 20;

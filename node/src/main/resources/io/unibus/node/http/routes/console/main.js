@@ -3,12 +3,13 @@
 /** @import { Status } from './status.js' */
 /** @import { Verdict } from './verdict.js' */
 import { activityCard } from './activity.js';
-import { byId, heading, show } from './dom.js';
+import { byId, show } from './dom.js';
 import { factsCard } from './facts.js';
 import { moment } from './format.js';
 import { Lists } from './lists.js';
 import { nodesCard } from './nodes.js';
-import { poll } from './poll.js';
+import { heading } from './parts.js';
+import { poll } from './requests.js';
 import { storageCard } from './storage.js';
 import { verdictCard, verdictOf, verdictOfFailure } from './verdict.js';
 

@@ -1,7 +1,8 @@
 // The nodes as a picture: boxes on a ring, and a line for each pair.
 /** @import { Member, Status } from './status.js' */
-import { heading, sign, svg } from './dom.js';
+import { svg } from './dom.js';
 import { counted, shortened } from './format.js';
+import { heading, sign } from './parts.js';
 import { isUp } from './status.js';
 
 const BOX = { width: 184, height: 72 };

@@ -1,7 +1,8 @@
 // Buckets, histories and files, with their replicas on each node.
 /** @import { Budgets, Cluster, Files, Group, Histories, Status } from './status.js' */
-import { definitions, heading, html, meter, quiet, sign, state } from './dom.js';
+import { html } from './dom.js';
 import { counted, number, shortened, size } from './format.js';
+import { definitions, heading, meter, quiet, sign, state } from './parts.js';
 
 /** Keeps the card short: the list of rooms has the replicas of every history. */
 const MAX_HISTORIES = 2;

@@ -1,7 +1,8 @@
 // The four lists: where each comes from, and its rows.
 /** @import { Child } from './dom.js' */
-import { html, meter, quiet, state } from './dom.js';
+import { html } from './dom.js';
 import { counted, day, moment, number, shortened, size } from './format.js';
+import { meter, quiet, state } from './parts.js';
 
 /** @typedef {{key: string, cells: (Child | Child[])[]}} Row */
 /** @typedef {{rows: Row[], warning?: string}} Content */

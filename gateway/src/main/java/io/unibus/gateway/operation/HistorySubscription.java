@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Turns the messages and losses of a history into the items of one subscription. The room calls its handlers one at a time. */
-final class HistoryFollower {
+final class HistorySubscription {
     /** The time for which the error of a loss waits for confirmations. Without them, the next reader comes to that loss again. */
     private static final int CONFIRMATION_SECONDS = 60;
 
@@ -31,7 +31,7 @@ final class HistoryFollower {
     private boolean isAfterLoss;
     private boolean isEnding;
 
-    HistoryFollower(OpenRequest request, BusRoom room, JsonMap params) {
+    HistorySubscription(OpenRequest request, BusRoom room, JsonMap params) {
         this.request = request;
         this.room = room;
         this.saved = params.text("saved");

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.host;
+package io.unibus.protocol.internal.disk;
 
 import java.io.File;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.file;
+package io.unibus.protocol.internal.disk;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -10,13 +10,13 @@ import java.nio.file.attribute.FileAttribute;
 import java.util.Optional;
 import java.util.Set;
 
-/** Opens the local files in which a transfer leaves its state for the next process. */
-final class WorkFiles {
+/** Locks whole files against other processes. A lock ends with its process at the latest. */
+public final class FileLocks {
 
-    private WorkFiles() {}
+    private FileLocks() {}
 
-    /** Opens or creates a file, and locks it until it is closed; empty if another transfer has it. */
-    static Optional<FileChannel> lock(Path file, FileAttribute<?>[] access) throws IOException {
+    /** Opens or creates a file, and locks it until it is closed; empty if it is locked already. A symbolic link is refused. */
+    public static Optional<FileChannel> tryLock(Path file, FileAttribute<?>[] access) throws IOException {
         FileChannel channel = FileChannel.open(
                 file,
                 Set.of(

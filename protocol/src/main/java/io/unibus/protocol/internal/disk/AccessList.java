@@ -1,4 +1,4 @@
-package io.unibus.client.internal.host;
+package io.unibus.protocol.internal.disk;
 
 import java.io.IOException;
 import java.nio.file.Files;

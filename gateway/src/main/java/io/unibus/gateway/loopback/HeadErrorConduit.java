@@ -1,11 +1,11 @@
-package io.unibus.node.http.transport;
+package io.unibus.gateway.loopback;
 
-import io.unibus.node.http.exchange.HttpAnswer;
-import io.unibus.node.http.exchange.Problem;
+import io.undertow.util.StatusCodes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,15 +16,18 @@ import org.xnio.conduits.StreamSinkConduit;
 /**
  * Adds a problem document to the 400 with which Undertow answers a request whose head it refuses. No handler is asked
  * about those, so the answer is recognized by its bytes: it has no body, and closes the connection, while each 400 of a
- * handler has a body. Used on the connection's I/O thread.
+ * node's handler has a body. Used by the thread that writes to the connection.
  */
-final class HeadErrorConduit extends AbstractStreamSinkConduit<StreamSinkConduit> {
+public final class HeadErrorConduit extends AbstractStreamSinkConduit<StreamSinkConduit> {
     private static final int MAX_BYTES = 1024;
     private static final Pattern BARE = Pattern.compile(
             "HTTP/1\\.[01] 400 (?<reason>[^\r]*)\r\n(?=.*Content-Length: 0\r\n)(?=.*Connection: close\r\n).*\r\n\r\n",
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
     private static final String UNREADABLE = "The head of the request cannot be read. Its path needs valid"
-            + " percent-encoding, its fields the form \"Name: value\"; it has at most 16 KiB, 64 fields and 32 parameters.";
+            + " percent-encoding, its fields the form \"Name: value\"; it has at most ";
+
+    private final String limits;
+    private final Function<String, byte[]> document;
 
     /** The rest of the answer that is sent instead of the bare one. */
     private @Nullable ByteBuffer instead;
@@ -32,23 +35,35 @@ final class HeadErrorConduit extends AbstractStreamSinkConduit<StreamSinkConduit
     /** True while the next bytes continue the body of an answer, which could look like a bare one. */
     private boolean midway;
 
-    private boolean off;
+    private volatile boolean off;
 
-    private HeadErrorConduit(StreamSinkConduit next) {
+    private HeadErrorConduit(StreamSinkConduit next, String limits, Function<String, byte[]> document) {
         super(next);
+        this.limits = limits;
+        this.document = document;
     }
 
-    /** Installs the conduit. Nothing may have been written to the connection. */
-    static HeadErrorConduit install(StreamConnection connection) {
+    /**
+     * Installs the conduit. Nothing may have been written to the connection.
+     *
+     * @param limits what a head has at most, in words
+     * @param document returns the problem document with a given detail
+     */
+    public static HeadErrorConduit install(
+            StreamConnection connection, String limits, Function<String, byte[]> document) {
         HeadErrorConduit conduit =
-                new HeadErrorConduit(connection.getSinkChannel().getConduit());
+                new HeadErrorConduit(connection.getSinkChannel().getConduit(), limits, document);
         connection.getSinkChannel().setConduit(conduit);
         return conduit;
     }
 
-    /** Passes all further bytes on unchanged, since they are no longer HTTP. */
-    void switchOff() {
+    /** Passes the further bytes on unchanged, since they may be anything. */
+    public void switchOff() {
         off = true;
+    }
+
+    void switchOn() {
+        off = false;
     }
 
     @Override
@@ -79,7 +94,7 @@ final class HeadErrorConduit extends AbstractStreamSinkConduit<StreamSinkConduit
     }
 
     /** Returns the answer with a problem document, if the source is a bare one; otherwise null. */
-    private static @Nullable ByteBuffer replacement(ByteBuffer source) {
+    private @Nullable ByteBuffer replacement(ByteBuffer source) {
         if (source.remaining() > MAX_BYTES) {
             return null;
         }
@@ -87,16 +102,18 @@ final class HeadErrorConduit extends AbstractStreamSinkConduit<StreamSinkConduit
         return bare.matches() ? ByteBuffer.wrap(answer(bare.group("reason"))) : null;
     }
 
-    private static byte[] answer(String reason) {
-        String detail = reason.equals(Problem.title(400)) ? UNREADABLE : "The field Host is refused: " + reason + ".";
-        byte[] body = Problem.of(400, "http-400", detail).answer().body().bytes();
+    private byte[] answer(String reason) {
+        String detail = reason.equals(StatusCodes.BAD_REQUEST_STRING)
+                ? UNREADABLE + limits + "."
+                : "The field Host is refused: " + reason + ".";
+        byte[] body = document.apply(detail);
         String head = String.join(
                 "\r\n",
-                "HTTP/1.1 400 " + Problem.title(400),
+                "HTTP/1.1 400 " + StatusCodes.BAD_REQUEST_STRING,
                 "Connection: close",
                 "Cache-Control: no-store",
                 "X-Content-Type-Options: nosniff",
-                "Content-Type: " + HttpAnswer.PROBLEM,
+                "Content-Type: " + HttpProblem.CONTENT_TYPE,
                 "Content-Length: " + body.length,
                 "",
                 "");

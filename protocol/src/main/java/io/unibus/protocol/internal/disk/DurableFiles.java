@@ -1,23 +1,20 @@
-package io.unibus.client.internal.state;
+package io.unibus.protocol.internal.disk;
 
-import io.unibus.client.internal.host.FileAccess;
-import io.unibus.client.internal.host.HostSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Writes the files of a peer. Unless a method says otherwise, they survive a loss of power once it has returned. */
+/** Writes the files of peers and nodes. Unless a method says otherwise, they survive a loss of power once it has returned. */
 public final class DurableFiles {
     private DurableFiles() {}
 
     /** Replaces everything from an offset on; creates the file when it does not exist. */
-    static void writeFrom(Path file, long offset, byte[] bytes) throws IOException {
+    public static void writeFrom(Path file, long offset, byte[] bytes) throws IOException {
         write(file, offset, bytes);
         if (offset == 0) {
             forceName(file);
@@ -33,7 +30,7 @@ public final class DurableFiles {
     }
 
     /** Replaces a file like {@link #replace}, but does not wait for the disk. A loss of power may undo or damage it. */
-    static void replaceUnforced(Path file, byte[] bytes) throws IOException {
+    public static void replaceUnforced(Path file, byte[] bytes) throws IOException {
         HostSystem.current().rename(Files.write(draftOf(file), bytes), file);
     }
 
@@ -46,6 +43,22 @@ public final class DurableFiles {
         writePrivate(file, bytes, HostSystem.current()::rename);
     }
 
+    /** Replaces a file like {@link #replacePrivate}, for one writer at a time. It removes the draft of a killed process. */
+    public static void rewritePrivate(Path file, byte[] bytes) throws IOException {
+        Path draft = file.resolveSibling(file.getFileName() + ".tmp");
+        try (FileChannel channel = FileAccess.openDraft(draft)) {
+            write(channel, bytes);
+        }
+        HostSystem.current().rename(draft, file);
+        forceDirectoryOf(file);
+    }
+
+    public static void delete(Path file) throws IOException {
+        if (Files.deleteIfExists(file)) {
+            forceDirectoryOf(file);
+        }
+    }
+
     /**
      * Creates a file that no other user can open at any time, and of which no reader sees a part.
      *
@@ -56,6 +69,11 @@ public final class DurableFiles {
             throw new FileAlreadyExistsException(file.toString());
         }
         writePrivate(file, bytes, DurableFiles::renameUnlessTaken);
+    }
+
+    /** Creates a file like {@link #createPrivate}, but fails on a file system without links, where two writers could both succeed. */
+    public static void linkPrivate(Path file, byte[] bytes) throws IOException {
+        writePrivate(file, bytes, (draft, target) -> Files.createLink(target, draft));
     }
 
     private interface Rename {
@@ -71,6 +89,16 @@ public final class DurableFiles {
             Files.deleteIfExists(draft);
         }
         forceName(file);
+    }
+
+    /**
+     * Gives a file its name, once its content has been forced to disk.
+     *
+     * @throws FileAlreadyExistsException when the target exists
+     */
+    public static void publish(Path draft, Path target) throws IOException {
+        renameUnlessTaken(draft, target);
+        forceDirectoryOf(target);
     }
 
     /**
@@ -104,32 +132,31 @@ public final class DurableFiles {
 
     private static void write(Path file, long offset, byte[] bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            channel.truncate(offset).position(offset);
-            ByteBuffer buffer = ByteBuffer.wrap(bytes);
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
-            }
-            channel.force(true);
+            write(channel.truncate(offset).position(offset), bytes);
         }
     }
 
-    /** Forces the name of a new file or directory to disk, on systems that need it. */
+    private static void write(FileChannel channel, byte[] bytes) throws IOException {
+        ByteBuffer buffer = ByteBuffer.wrap(bytes);
+        while (buffer.hasRemaining()) {
+            channel.write(buffer);
+        }
+        channel.force(true);
+    }
+
+    /** Forces the name of a new file or directory to disk, on systems that need it, and if this user may read its directory. */
     public static void forceName(Path file) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
-        if (directory != null && FileAccess.hasModes(directory) && Files.isReadable(directory)) {
-            try (FileChannel opened = FileChannel.open(directory)) {
-                opened.force(true);
-            }
+        if (directory != null && Files.isReadable(directory)) {
+            forceDirectoryOf(file);
         }
     }
 
-    /**
-     * Returns the lines of a file that is appended to, without the rest of an interrupted write: an incomplete last
-     * line, or all from the first line with a zero byte, which is what blocks hold that never reached the disk.
-     */
-    static String completeLines(byte[] content) {
-        String text = new String(content, StandardCharsets.ISO_8859_1); // an encoding that accepts any bytes
-        int zero = text.indexOf(0);
-        return text.substring(0, text.lastIndexOf('\n', zero < 0 ? text.length() : zero) + 1);
+    private static void forceDirectoryOf(Path file) throws IOException {
+        if (FileAccess.hasModes(file)) {
+            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
+                directory.force(true);
+            }
+        }
     }
 }

@@ -1,12 +1,15 @@
-package io.unibus.client.internal.host;
+package io.unibus.protocol.internal.disk;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.List;
+import java.util.Set;
 
 /** Keeps other users from files and directories: by modes where the file system has them, and else by access control lists. */
 public final class FileAccess {
@@ -34,6 +37,25 @@ public final class FileAccess {
         return Files.exists(file) && hasList(file) && Files.getFileStore(file).supportsFileAttributeView("acl")
                 ? new FileAttribute<?>[] {AccessList.read(file)}
                 : new FileAttribute<?>[0];
+    }
+
+    /** Creates an empty private file. It fails if the name is taken, also by a symbolic link. */
+    public static void createFile(Path file) throws IOException {
+        dropInherited(Files.createFile(file, ofPrivateFile(file)));
+    }
+
+    /** Creates a private file in place of one that a killed process may have left, and opens it for writing. It follows no link. */
+    public static FileChannel openDraft(Path file) throws IOException {
+        Files.deleteIfExists(file);
+        FileChannel channel = FileChannel.open(
+                file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), ofPrivateFile(file));
+        try {
+            dropInherited(file);
+            return channel;
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
     }
 
     /** Creates an empty private file with a random name. */
