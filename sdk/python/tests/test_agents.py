@@ -511,9 +511,46 @@ class ApprovalTest(FakeTest):
                     self.assertIn(result, (await job.run(using(lambda way=way: asyncio.to_thread(way)))).text)
 
     @asynchronous
-    async def test_tool_that_does_not_await_its_approval_fails_the_job(self) -> None:
+    async def test_tool_that_drops_its_approval_is_stopped_before_its_effect(self) -> None:
         async def forgets() -> None:
             approve("Pay?")
+            paid.append(480)
+
+        async def tests() -> None:
+            if approve("Pay?"):
+                paid.append(480)
+
+        def plain() -> None:
+            if not approve("Pay?"):
+                return
+            paid.append(480)
+
+        async def catches() -> None:
+            with contextlib.suppress(Exception):
+                approve("Pay?")
+                paid.append(480)
+
+        paid: list[int] = []
+        for tool in forgets, tests, plain, catches:
+            with self.subTest(tool.__name__), self.assertLogs("unibus"), self.fails("approval-not-awaited", "was stopped"):
+                await FakeJob("Go").run(using(tool))
+        self.assertEqual(paid, [])
+
+    @asynchronous
+    async def test_approvals_may_be_kept_and_awaited_later(self) -> None:
+        async def refund() -> int:
+            waits = [approve("Anna?")]
+            waits.extend(map(approve, ["Bert?"]))
+            return len(await asyncio.gather(*waits))
+
+        for _ in range(2):
+            self.job.answer("refund", "Approve")
+        self.assertEqual((await self.job.run(using(refund))).text, "2")
+
+    @asynchronous
+    async def test_tool_that_does_not_await_its_approval_fails_the_job(self) -> None:
+        async def forgets() -> None:
+            _answer = approve("Pay?")
 
         async def detaches() -> None:
             tasks.append(asyncio.create_task(approve("Pay?")))

@@ -113,7 +113,7 @@ class RestartTest(BusTest):
         launcher = script('echo $$ >"$0.pid"; rm "$0.broken" 2>/dev/null && exit 78; exec unibus "$@"')
         fastapi = mock.Mock()
         fastapi.FastAPI().post.return_value = lambda route: route
-        guide = Guide("server-connections.md")
+        guide = Guide("web-servers.md")
         code = guide.example("lifespan").replace("team.jobs", queue.id).replace("connect(", f"connect(executable={str(launcher)!r}, ")
         with mock.patch.dict(sys.modules, fastapi=fastapi):
             exec(code, server := guide.variables)

@@ -89,7 +89,7 @@ class GuidesTest(BusTest):
     @asynchronous
     async def test_two_way_calls(self) -> None:
         room, _ = await self.shared_room()
-        guide = Guide("two-way-calls.md", room=room)
+        guide = Guide("calls.md", room=room)
         async with room.serve("echo", await guide.handler("echo")):
             self.assertEqual(await guide.run('call("echo"'), "one\n['last']")
         async with room.serve("store", await guide.handler("store")):
@@ -99,7 +99,7 @@ class GuidesTest(BusTest):
     async def test_blocking_programs(self) -> None:
         room, _ = await self.shared_room()
         queue, _ = await self.shared_room(queue=True)
-        guide = Guide("blocking-python.md")
+        guide = Guide("python.md")
         code = guide.example("What broke") + guide.example("bus.run")
         code = code.replace("team.chat", room.id).replace("team.jobs", queue.id)
         async with room.serve("ask", unibus.IncomingCall.text), program("-uc", code) as process:
@@ -112,7 +112,7 @@ class GuidesTest(BusTest):
     async def test_blocking_handlers(self) -> None:
         queue, _ = await self.shared_room(queue=True)
         pages: list[int] = []
-        guide = Guide("blocking-python.md", queue=queue, render=pages.append)
+        guide = Guide("python.md", queue=queue, render=pages.append)
         guide.variables["count"] = await guide.handler("convert")
         await guide.run("in_thread")
         await (await queue.submit("count", json=[1, 2])).result()
@@ -149,10 +149,10 @@ class GuidesTest(BusTest):
         self.assertEqual(await guide.run("search.loss"), "")
         await guide.run("run_now")
         self.assertEqual((await guide.variables["job"].info()).phase, "waiting")
-        guide = Guide("job-tenants.md", room=room, send=AsyncMock(return_value="sent"), text="draft")
+        guide = Guide("jobs.md", room=room, send=AsyncMock(return_value="sent"), text="draft")
         for example in "tenant=", "tenant_rate=", "debounce=", "debounce=":
             await guide.run(example)
-        self.assertEqual([await guide.run("if_busy="), await guide.run("if_busy=")], ["False", "True"])
+        self.assertEqual([await guide.run("account-7"), await guide.run("account-7")], ["False", "True"])
         self.assertEqual([(await (await room.job(job.id)).result()).text async for job in room.search_jobs(tenant="acme")], ["sent"])
 
     @asynchronous
@@ -172,7 +172,7 @@ class GuidesTest(BusTest):
     @asynchronous
     async def test_schedules(self) -> None:
         room, _ = await self.shared_room(queue=True)
-        guide = Guide("job-schedules.md", room=room, datetime=datetime, timezone=timezone)
+        guide = Guide("jobs.md", room=room, datetime=datetime, timezone=timezone)
         await guide.run("delay=")
         await guide.run("cron=")
         self.assertEqual([job.service for job in await room.jobs()], ["remind", "remind"])
@@ -243,7 +243,7 @@ class FlowGuidesTest(BusTest):
 
     @asynchronous
     async def test_output(self) -> None:
-        guide = Guide("job-output.md", room=await self.alice.create_room(queue=True))
+        guide = Guide("job-steps.md", room=await self.alice.create_room(queue=True))
         self.assertEqual(await guide.run("def write"), "high tide")
         job = FakeJob("high tide")
         await job.run(guide.variables["write"])
@@ -257,7 +257,7 @@ class FlowGuidesTest(BusTest):
     @asynchronous
     async def test_values(self) -> None:
         room, apply = await self.alice.create_room(queue=True), Mock(side_effect=InterruptedError)
-        guide = Guide("values.md", room=room, apply=apply)
+        guide = Guide("job-flows.md", room=room, apply=apply)
         self.assertEqual(await guide.run("values.list"), "small ['settings/model']")
         next_number = await guide.handler("next_number")
         self.assertCountEqual(await asyncio.gather(*(next_number(room.values) for _ in range(5))), range(1, 6))
@@ -283,7 +283,7 @@ class FileGuidesTest(BusTest):
 
     @asynchronous
     async def test_large_jobs(self) -> None:
-        guide = Guide("large-jobs.md", room=await self.alice.create_room(queue=True), Path=Path, tempfile=tempfile)
+        guide = Guide("files.md", room=await self.alice.create_room(queue=True), Path=Path, tempfile=tempfile)
         (self.folder / "data.csv").write_text("a,b\n" * 250_000)
         await guide.run("save_result")
         self.assertEqual((self.folder / "lines.txt").read_text(), "250000")

@@ -136,7 +136,7 @@ class SocketTest(ScriptedTest):
     @asynchronous
     async def test_identity_of_the_environment_must_be_that_of_the_gateway(self) -> None:
         (HOME / "config/unibus").mkdir(parents=True, exist_ok=True)
-        (HOME / "config/unibus/named").write_text(PROFILE, encoding="utf-16")
+        (HOME / "config/unibus/named").write_text(PROFILE, encoding="utf-8-sig")
         (HOME / "other.seed").write_text(OTHER_SEED)
         exported = base64.urlsafe_b64encode(zlib.compress(PROFILE.encode())).decode().rstrip("=")
         async with self.gateway():
@@ -148,6 +148,10 @@ class SocketTest(ScriptedTest):
             await (await unibus.connect()).aclose()
             os.environ["UNIBUS_PROFILE"] = "named"
             await (await unibus.connect()).aclose()
+            for encoding, comment in ("utf-16", ""), ("utf-16-le", ""), ("latin-1", "# Büro\n"):
+                (HOME / "config/unibus/named").write_text(comment + PROFILE, encoding=encoding)
+                with self.fails("no-identity", "save it as UTF-8"):
+                    await unibus.connect()
             os.environ["UNIBUS_PROFILE"] = "nobody"
             with self.fails("no-identity", f"UNIBUS_PROFILE in {HOME}/config/unibus/nobody"):
                 await unibus.connect()

@@ -122,12 +122,14 @@ class StepErrorsTest(BusTest):
             with contextlib.suppress(ZeroDivisionError):
                 await job.step("divide", lambda: 1 / 0)
             await job.sleep("nap", 0)
+            if job.text == "emit":
+                await job.emit("x" * (25 << 20))
             await (job.wait_for_signal("go", allow=["alice"]) if job.text == "allow" else job.sleep("back", -1))
 
         queue = await self.alice.create_room(queue=True, history=SMALL)
         with self.assertLogs("unibus"):
             async with queue.work("careless", handler):
-                for text, cause in ("allow", "invalid-params"), ("sleep", "not -1"):
+                for text, cause in ("allow", "invalid-params"), ("sleep", "not -1"), ("emit", "line-too-long"):
                     job = await queue.submit("careless", text, backoff=0.01)
                     with self.fails("failed", cause):
                         await job.result()

@@ -140,7 +140,9 @@ class DefinitionTest(Test):
     def test_durations_are_spelled_as_in_the_commands(self) -> None:
         for given, expected in (2, 2), (timedelta(days=1), 86400), ("500ms", 0.5), ("1h 30m", 5400), ("1.5H", 5400), ("5 min", 300):
             self.assertEqual(seconds("it", given), expected)
-        for wrong in "", "5", "1M", "30m1h", "-1s", "1y", "s", True, -1:
+        self.assertEqual([seconds("it", iso) for iso in ("PT5M", "P1DT1H30M", "pt0.5s", "P2W")], [300, 91_800, 0.5, 1_209_600])
+        self.assertEqual(rate("it", "10/PT5M"), (10, 300))
+        for wrong in "", "5", "P", "P1DT", "P5M", "P1H", "PT1D", "1M", "30m1h", "-1s", "1y", "s", True, -1:
             with self.subTest(wrong), self.assertRaises(ValueError):
                 seconds("it", wrong)
         self.assertEqual([rate("it", each) for each in ("10/m", "500/15m", (3, "1s"))], [(10, 60), (500, 900), (3, 1)])

@@ -1,9 +1,13 @@
 import asyncio
 import signal
+import socket
+import time
+import unittest
 
 import unibus
 from tests.harness import BusTest, asynchronous, eventually
 from tests.test_hook import tell_span
+from unibus._start_gate import StartGate
 
 
 class WaitingTest(BusTest):
@@ -95,3 +99,24 @@ class RunTest(BusTest):
         self.assertEqual(((await quick.result()).text, signal.getsignal(signal.SIGTERM)), ("finished", before))
         async with bobs.work("deploy", tell_span):
             self.assertEqual((await slow.result()).text, "")
+
+
+class StartGateTest(unittest.IsolatedAsyncioTestCase):
+    async def test_next_job_starts_only_after_the_loop_has_read_what_came_while_a_handler_held_it(self) -> None:
+        gate, (gateway, program) = StartGate(), socket.socketpair()
+        seen: list[str] = []
+
+        def hold_loop(name: str) -> None:
+            seen.append(name)
+            gateway.send(b"handed back")
+            time.sleep(0.05)
+
+        async def start(name: str) -> None:
+            await gate.enter()
+            hold_loop(name)
+
+        with gateway, program:
+            asyncio.get_running_loop().add_reader(program, lambda: seen.append(program.recv(16).decode()))
+            await asyncio.gather(start("first"), start("second"))
+            asyncio.get_running_loop().remove_reader(program)
+        self.assertEqual(seen[:3], ["first", "handed back", "second"])

@@ -9,11 +9,13 @@ const UNITS: [RegExp, number][] = [
   [/^(w|weeks?)$/, 604_800_000],
 ];
 const PART = /(\d{1,9}(?:\.\d{1,9})?) *([a-z]+) */g;
+const ISO = /^p((?:[\d.]+[wd])*)(?:t((?:[\d.]+[hms])+))?$/;
 
-/** Returns the milliseconds of a text such as `90s`, `1h30m` or `1.5h`. */
+/** Returns the milliseconds of a text such as `90s`, `1h30m`, `1.5h` or `PT5M`. */
 export function millisOf(option: string, text: unknown): number {
   // `M` may mean months.
-  const spelling = typeof text === 'string' && !/\d *M *$/.test(text) ? text.trim().toLowerCase() : '';
+  const typed = typeof text === 'string' && !/^[^Pp]*\d *M *$/.test(text) ? text.trim().toLowerCase() : '';
+  const spelling = typed.replace(ISO, '$1$2');
   const parts = Array.from(spelling.matchAll(PART), ([, count, unit = '']) => Number(count) * unitOf(unit));
   const total = parts.reduce((sum, part) => sum + part, 0);
   if (parts.length > 0 && spelling.replace(PART, '') === '' && !Number.isNaN(total)) return Math.round(total);

@@ -16,7 +16,7 @@ export function wrongArgument<E>(error: E): E {
 
 /** Returns whether unibus has refused an argument, as it would in each further attempt. */
 export function isWrongArgument(error: unknown): boolean {
-  return wrongArguments.has(Object(error)) || (error instanceof UnibusError && error.code === 'invalid-params');
+  return wrongArguments.has(Object(error)) || (error instanceof UnibusError && ['invalid-params', 'line-too-long'].includes(error.code));
 }
 
 export function failureText(error: unknown): string {

@@ -1,5 +1,5 @@
 // Finds the seed of the identity that the environment names, which a shared gateway must have too.
-import { Buffer } from 'node:buffer';
+import { Buffer, isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { constants, open } from 'node:fs/promises';
@@ -12,6 +12,7 @@ import type { Environment } from './platform.js';
 
 const MAX_BYTES = 1 << 20;
 const SECRET = 'UNIBUS_PROFILE_SECRET';
+const NOT_UTF_8 = 'it is not text in UTF-8, but perhaps UTF-16 or Latin-1: save it as UTF-8';
 const LIKE_A_SECRET = /SU[A-Z2-7]{16}|unibus-profile-|[^/]{40}|\n/;
 
 export interface NamedIdentity {
@@ -68,16 +69,18 @@ async function read(path: string, signal: AbortSignal | undefined): Promise<stri
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const { buffer, bytesRead } = await file.read({ buffer: Buffer.alloc(MAX_BYTES) });
-    return buffer.toString('latin1', 0, bytesRead);
+    const content = buffer.subarray(0, bytesRead);
+    // UTF-16 without a mark would pass as UTF-8, but for its NULs.
+    if (!isUtf8(content) || content.includes(0)) throw new Error(NOT_UTF_8);
+    return content.toString();
   } finally {
     await file.close();
   }
 }
 
 function seedIn(content: string): string {
-  const ascii = content.replace(/[^\s!-~]/g, ''); // of UTF-8 or UTF-16
-  const exported = /^\W*unibus-profile-([\w-]+)\W*$/.exec(ascii.replace(/\s/g, ''))?.[1];
-  const text = exported ? inflateSync(Buffer.from(exported, 'base64url'), { maxOutputLength: MAX_BYTES }).toString() : ascii;
+  const exported = /^\W*unibus-profile-([\w-]+)\W*$/.exec(content.replace(/\s/g, ''))?.[1];
+  const text = exported ? inflateSync(Buffer.from(exported, 'base64url'), { maxOutputLength: MAX_BYTES }).toString() : content;
   const seed = /^[^#\r\n]*?\b(SU[A-Z2-7]{56})\b/m.exec(text)?.[1];
   if (!seed) throw new Error('it holds no seed');
   return seed;

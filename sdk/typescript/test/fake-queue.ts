@@ -87,6 +87,15 @@ test('a fake queue follows the retry policy, undoes, and tells a final failure',
   assert.equal(queue.submitted.at(-1)?.attempts, 1);
 });
 
+for (const retryFor of ['P1D', 'PT1440M', 'pt23h60m']) {
+  test(`a fake queue retries for a day with ${retryFor}`, async (t) => {
+    const [app, queue] = faked(t);
+    await app.task('down', { retryFor }, () => Promise.reject(new Error('down'))).submit();
+    await queue.drain({ check: false });
+    assert.equal(queue.submitted[0]?.attempts, 36);
+  });
+}
+
 test('a fake queue runs children, and leaves a job open for its answer, its cancel or its time-out', async (t) => {
   const [app, queue] = faked(t);
   const effects: string[] = [];

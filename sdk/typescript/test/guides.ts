@@ -38,7 +38,7 @@ test('the guide to calls', async () => {
 
   assert.equal(await run('calls.md', "serve('greet'", { room }), 'Hello, Alice');
   assert.equal(await run('calls.md', "serve('ask'", { room }), 'You asked: Why? ');
-  assert.equal(await run('two-way-calls.md', "serve('echo'", { room }), 'onelast');
+  assert.equal(await run('calls.md', "serve('echo'", { room }), 'onelast');
 });
 
 test('the guides to jobs', async () => {
@@ -51,8 +51,8 @@ test('the guides to jobs', async () => {
   await run('job-retries.md', 'attempts:', { room });
   await until(async () => (await room.jobs({ phases: ['done'] })).length === 6);
 
-  await run('job-schedules.md', 'delayMs:', { room });
-  await run('job-schedules.md', 'cron:', { room });
+  await run('jobs.md', 'delayMs:', { room });
+  await run('jobs.md', 'cron:', { room });
   assert.equal((await room.jobs()).length, 2);
   assert.equal((await room.schedules())[0]?.zone, 'Europe/Berlin');
   await assert.rejects((await room.submit('charge', '17')).result(), { code: 'bad-order' });
@@ -69,8 +69,8 @@ test('the guides to searches, pauses and tenants', async () => {
   assert.equal(await run('jobs.md', 'searchJobs', { room }), 'shout 4711');
   await run('jobs.md', 'runNow', { room });
   assert.equal((await room.jobs({ phases: ['waiting'] })).length, 2);
-  for (const example of ['tenant:', 'tenantRate:', 'debounceMs:']) await run('job-tenants.md', example, { room, send() {}, text: 'draft' });
-  assert.deepEqual([await run('job-tenants.md', 'ifBusy:', { room }), await run('job-tenants.md', 'ifBusy:', { room })], ['false', 'true']);
+  for (const example of ['tenant:', 'tenantRate:', 'debounceMs:']) await run('jobs.md', example, { room, send() {}, text: 'draft' });
+  assert.deepEqual([await run('jobs.md', 'ifBusy:', { room }), await run('jobs.md', 'ifBusy:', { room })], ['false', 'true']);
   await until(async () => (await room.jobs({ phases: ['done'] }))[0]?.tenant === 'acme');
 });
 
@@ -88,8 +88,8 @@ test('the guides to flows, output and values', async () => {
   await until(async () => (await room.questions()).length === 1);
   await discount.answer('yes');
   assert.deepEqual([(await discount.result()).text, ...effects], ['yes', 'reserve', 'charge', 'refund 2', 'release']);
-  assert.equal(await run('job-output.md', 'job.emit', { room }), 'high tide ');
-  assert.equal(await run('values.md', 'values.put', { room }), 'large');
+  assert.equal(await run('job-steps.md', 'job.emit', { room }), 'high tide ');
+  assert.equal(await run('job-flows.md', 'values.put', { room }), 'large');
 });
 
 test('the guides to files and large jobs', async (t) => {
@@ -101,6 +101,6 @@ test('the guides to files and large jobs', async (t) => {
   await writeFile('data.csv', new Uint8Array(1_000_000));
 
   assert.equal(await run('files.md', 'keepMs', { room }), '5');
-  await run('large-jobs.md', 'measure', { room, writeFile, pathToFileURL });
+  await run('files.md', 'measure', { room, writeFile, pathToFileURL });
   assert.deepEqual([await readFile('copy.pdf', 'utf8'), await readFile('size.txt', 'utf8')], ['sales', '1000000']);
 });

@@ -227,7 +227,7 @@ test('a late gateway is awaited, and gets pulses', async (t) => {
 
 test('the identity of the environment must be that of the gateway', async (t) => {
   await mkdir(join(directory, '.config/unibus'), { recursive: true });
-  await writeFile(join(directory, '.config/unibus/named'), `\ufeff${PROFILE}`, 'utf16le');
+  await writeFile(join(directory, '.config/unibus/named'), `\ufeff${PROFILE}`);
   await writeFile(join(directory, 'other.seed'), OTHER_SEED);
   const exported = `'unibus-profile-${deflateSync(PROFILE).toString('base64url')}'`;
   const env = { ...scriptedGateway(t).env, HOME: directory, UNIBUS_PROFILE_SECRET: exported };
@@ -235,6 +235,14 @@ test('the identity of the environment must be that of the gateway', async (t) =>
   await (await open({ env: { ...env, UNIBUS_PROFILE: '' } })).close();
   await assert.rejects(open({ env: { ...env, UNIBUS_PROFILE_SECRET: '' } }), { code: 'no-identity', message: /set but empty/ });
   await (await open({ env: { ...env, UNIBUS_PROFILE: 'named' } })).close();
+  for (const [start, encoding] of [
+    ['\ufeff', 'utf16le'],
+    ['', 'utf16le'],
+    ['# Büro\n', 'latin1'],
+  ] as const) {
+    await writeFile(join(directory, '.config/unibus/named'), start + PROFILE, encoding);
+    await assert.rejects(open({ env: { ...env, UNIBUS_PROFILE: 'named' } }), { code: 'no-identity', message: /save it as UTF-8/ });
+  }
   await assert.rejects(open({ env: { ...env, UNIBUS_PROFILE: 'nobody' } }), { code: 'no-identity', message: /unibus\/nobody/ });
   for (const secret of [SEED, SEED.slice(0, 30), PROFILE, exported.slice(1, -1)]) {
     const hidesIt = ({ message }: Error) => message.includes('looks like a secret') && !message.includes(secret);

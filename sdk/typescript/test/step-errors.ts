@@ -52,17 +52,18 @@ test('a Map and an object name children by their keys', async () => {
 test('a worker fails a wrong argument at once', async () => {
   await using bus = await open({ onError() {} });
   const room = await bus.createRoom('steps.careless', { queue: true, history: SMALL });
-  await room.work('careless', async ({ step, sleep, progress, text }) => {
+  await room.work('careless', async ({ step, sleep, progress, emit, text }) => {
     await assert.rejects(
       step('kept', () => JSON.parse(''), { keepFailure: true }),
       { code: 'failed', message: /^SyntaxError: / },
     );
     await step('parse', () => JSON.parse('')).catch(String);
     await sleep('nap', 50);
+    if (text === 'in parts') await emit('x'.repeat(25 << 20));
     await (text === 'progress' ? progress('x'.repeat(300)) : sleep('back', -1));
   });
 
-  for (const text of ['progress', 'sleep']) {
+  for (const text of ['progress', 'sleep', 'in parts']) {
     const job = await room.submit('careless', text, { backoffMs: 10 });
     await assert.rejects(job.result(), { message: new RegExp(text) });
     assert.equal((await room.job(job.id)).errors?.length, 1);

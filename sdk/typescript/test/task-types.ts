@@ -100,7 +100,7 @@ test('what people know from other libraries, or misspell, is refused with what t
   assert.throws(define({ retry_for: '1h' }), /write retryFor/);
   assert.throws(define({ timeLimit: 5 }), /write timeLimitMs, in milliseconds/);
   assert.throws(define({ retryFor: 3600 }), /a time with its unit/);
-  assert.throws(define({ retryFor: '1M' }), /a time with its unit/);
+  for (const retryFor of ['1M', 'P5M', 'P', 'P1DT', 'P1H']) assert.throws(define({ retryFor }), /a time with its unit/);
   assert.throws(define({ concurrency: '5' }), /needs a number as its option concurrency/);
   assert.throws(define({ cron: '@daily', input: z.object({ day: z.string() }) }), /must run without arguments/);
   assert.throws(() => app.task('other', (() => {}) as never, { concurrency: 5 } as never), /and then its handler/);

@@ -7,7 +7,7 @@ import uuid
 import database
 import unibus
 
-NEXT_ROW = "update outbox set tries = tries + 1 where key = (select key from outbox order by tries limit 1) returning key, task, arguments"
+NEXT_ROW = "update outbox set tries = tries + 1 where key = (select key from outbox order by tries limit 1) returning *"
 
 
 def add(db: sqlite3.Connection, task: str, **arguments: object) -> None:
@@ -22,7 +22,8 @@ def submit_all(app: unibus.App) -> None:
             row = db.execute(NEXT_ROW).fetchone()
         if row is None:
             return
-        key, task, arguments = row
-        app.tasks[task].options(key=key).submit(**json.loads(arguments))
+        key, task, arguments, tries = row
+        if tries == 1 or not any(app.queue().search_jobs(key=key, limit=1)):  # a cancelled job has freed its key
+            app.tasks[task].options(key=key).submit(**json.loads(arguments))
         with database.transaction() as db:
             db.execute("delete from outbox where key = ?", (key,))

@@ -90,6 +90,24 @@ class ShopTest(unittest.TestCase):
         self.assertEqual([job.tenant for job in self.queue.submitted if job.task == "fulfil"], ["7"])
         self.assertEqual(self.rows("select * from outbox"), [])
 
+    def test_relay_that_dies_before_it_deletes_its_row_revives_no_cancelled_job(self) -> None:
+        with database.transaction() as db:
+            outbox.add(db, "email", customer=7, subject="Welcome")
+            db.execute("update outbox set tries = 1")
+        ((key,),) = self.rows("select key from outbox")
+        tasks.email.options(key=key).submit(customer=7, subject="Welcome").cancel()
+        tasks.relay()
+        self.queue.drain()
+        self.assertEqual((self.posted(), self.rows("select * from outbox")), ([], []))
+
+    def test_row_is_submitted_again_if_its_first_try_has_stored_no_job(self) -> None:
+        with database.transaction() as db:
+            outbox.add(db, "email", customer=7, subject="Welcome")
+            db.execute("update outbox set tries = 1")
+        tasks.relay()
+        self.queue.drain()
+        self.assertEqual(self.posted(), ["mail"])
+
     def test_order_is_shipped_once_even_if_the_queue_has_forgotten_its_key(self) -> None:
         self.place_order(500)
         self.queue.drain()

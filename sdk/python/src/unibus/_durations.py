@@ -13,6 +13,7 @@ Rate = tuple[int, Duration] | str
 """A number of starts within a duration, such as ``(10, 60)``, ``"10/m"`` or ``"500/15m"``."""
 
 _PART = re.compile(r"(\d+(?:\.\d+)?) *([a-z]+) *")
+_ISO = re.compile(r"^p((?:[\d.]+[wd])*)(?:t((?:[\d.]+[hms])+))?$")
 _UNITS = {
     name: length
     for names, length in {
@@ -38,8 +39,8 @@ def seconds(option: str, duration: object) -> float:
 
 
 def _parse(text: str) -> float | None:
-    """Takes numbers with falling units. A capital M may mean months, which have no fixed length."""
-    lower = text.strip().lower()
+    """Takes numbers with falling units, also as in ISO 8601. A capital M may mean months, which have no fixed length."""
+    lower = _ISO.sub(r"\1\2", text.strip().lower())
     parts = [(float(number), _UNITS.get(unit, 0)) for number, unit in _PART.findall(lower)]
     units = [unit for _, unit in parts]
     is_duration = parts and not _PART.sub("", lower) and all(units) and units == sorted(set(units), reverse=True)
@@ -47,7 +48,7 @@ def _parse(text: str) -> float | None:
 
 
 def rate(option: str, limit: object) -> tuple[int, float]:
-    if isinstance(limit, str) and (typed := re.fullmatch(r" *(\d+) */ *(\d)?(.*)", limit)):
+    if isinstance(limit, str) and (typed := re.fullmatch(r" *(\d+) */ *([\dPp])?(.*)", limit)):
         return int(typed[1]), seconds(f"the period of {option}", (typed[2] or "1") + typed[3])
     if isinstance(limit, tuple | list) and len(limit) == 2 and isinstance(limit[0], int):
         return limit[0], seconds(f"the period of {option}", limit[1])

@@ -130,7 +130,7 @@ def is_wrong_argument(error: BaseException) -> bool:
     """Returns whether unibus has refused an argument, as it would in each further attempt."""
     if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
         return is_wrong_argument(error.exceptions[0])
-    return _WRONG_ARGUMENT in vars(error) or (type(error) is UnibusError and error.code == "invalid-params")
+    return _WRONG_ARGUMENT in vars(error) or (type(error) is UnibusError and error.code in ("invalid-params", "line-too-long"))
 
 
 def is_refused_at_exit(error: BaseException) -> bool:

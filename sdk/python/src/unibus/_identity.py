@@ -40,6 +40,8 @@ async def seed_digest(variable: str, environment: Mapping[str, str]) -> str:
         reason = "it holds no seed"
     except OSError as error:
         reason = str(error.strerror)
+    except UnicodeError:
+        reason = "it is not text in UTF-8, but perhaps UTF-16 or Latin-1: save it as UTF-8"
     except (ValueError, zlib.error):
         reason = "its line is damaged or incomplete"
     advice = "correct it, or unset it to use the gateway's"
@@ -75,5 +77,8 @@ def _expanded(path: str) -> str:
 
 
 def _plain(content: bytes) -> str:
-    """Keeps the ASCII characters of a text in UTF-8 or UTF-16."""
-    return content.decode("ascii", errors="ignore").replace("\0", "").replace("\r", "\n")
+    """Decodes UTF-8. UTF-16 without a mark would pass as that, but for its NULs."""
+    text = content.decode("utf-8-sig")
+    if "\0" in text:
+        raise UnicodeError
+    return text.replace("\r", "\n")

@@ -51,6 +51,9 @@ class RunNotes:
         """No beginning before this place binds, since an old worker may have left its path."""
         self.final_before = 0
         """The place of the last beginning that a new path has freed. The errors before it stay final."""
+        self.tries: dict[str, FailedTry] = {}
+        if not self.events:
+            return
         for place, event in enumerate(self.events):
             self._read(place, event)
         self.closings = {id: place for id, place in self.closings.items() if id in self.begins}

@@ -70,8 +70,14 @@ class _Given(JobAnswer, _Asking):
 
 
 def _drops_result(caller: FrameType) -> bool:
-    """Tells a caller that expects to block from one that hands the coroutine to its tool."""
-    return next(each for each in dis.get_instructions(caller.f_code) if each.offset > caller.f_lasti).opname == "POP_TOP"
+    """Returns whether the call is a statement or a condition, so that nobody can await its result."""
+    later = (each.opname for each in dis.get_instructions(caller.f_code) if each.offset > caller.f_lasti)
+    return next(name for name in later if name != "EXTENDED_ARG").startswith(("POP_TOP", "POP_JUMP", "TO_BOOL", "UNARY_NOT"))
+
+
+def _calls_directly(caller: FrameType) -> bool:
+    """Compiled code has no frame, and may keep the result, as in ``waits.extend(map(approve, texts))``."""
+    return "approve" in caller.f_code.co_names and not {"map", "starmap"}.intersection(caller.f_code.co_names)
 
 
 def _acting_at_call(ask: Callable[_P, _Asking]) -> Callable[_P, _Asking]:
@@ -87,6 +93,9 @@ def _acting_at_call(ask: Callable[_P, _Asking]) -> Callable[_P, _Asking]:
             return asking
         if running_loop() is None:
             return _Given(**dataclasses.asdict(result_of(call.threads.submit(asking))))
+        if _calls_directly(sys._getframe(1)) and _drops_result(sys._getframe(1)):
+            asking.close()
+            call.refuse_dropped_approval()
         return _Watched(asking, call)
 
     # With this mark, `mock.patch` makes an `AsyncMock`.
@@ -103,7 +112,7 @@ async def approve(text: str, *, allow: Iterable[str] | None = None, timeout: flo
     The tool's code before it runs again after the wait, so call it before the first effect. The arguments are those of `IncomingJob.ask`.
 
     On a thread without an event loop, as in a plain function that LangChain calls, it blocks until it has the answer. Elsewhere, await it.
-    A tool that ends without having done so fails its job as ``approval-not-awaited``.
+    Otherwise the job fails as ``approval-not-awaited``: at once if the call visibly drops its result, or else when the tool ends.
     """
     call = current_try("approve")
     return await call.threads.on_loop(call.approve(text, allow, timeout))

@@ -21,7 +21,7 @@ _log = logging.getLogger("unibus")
 
 _MOST_REUSES = 50  # keeps code that tries again without end from spinning
 _NOT_AWAITED = (
-    "the tool %r has ended without awaiting approve(), so it has run without an approval: "
+    "the tool %r has not awaited approve(), so it %s: "
     "write `await approve(...)` in an async function, or call a plain function with asyncio.to_thread"
 )
 _STORE_THE_WORK = (
@@ -109,8 +109,15 @@ class ToolTry:
             for approval in unbegun:
                 approval.close()
             await self._store("done")
-            _log.error("%s fails, since %s", label_of(self._run.job), reason := _NOT_AWAITED % self._tool)
-            self._run.fail(PermanentError("approval-not-awaited", reason))
+            self._fail_not_awaited("has run without an approval")
+
+    def refuse_dropped_approval(self) -> NoReturn:
+        self.lacks_approval = True
+        self._fail_not_awaited("was stopped at that call")
+
+    def _fail_not_awaited(self, consequence: str) -> NoReturn:
+        _log.error("%s fails, since %s", label_of(self._run.job), reason := _NOT_AWAITED % (self._tool, consequence))
+        self._run.fail(PermanentError("approval-not-awaited", reason))
 
     async def _end_declined(self, decline: PermanentError) -> NoReturn:
         self.decline, self.lacks_approval = decline, True
