@@ -7,7 +7,6 @@ import base64
 import hashlib
 import subprocess
 import sys
-import sysconfig
 import tempfile
 import zipfile
 from pathlib import Path
@@ -15,6 +14,7 @@ from typing import Any
 
 from layout import COMMAND_ENTRY, POSIX_COMMAND, PYTHON_SOURCE, add_python_command, copy_files
 from manual import copy_manual
+from platform_tag import machine_tag
 
 if sys.version_info >= (3, 11):
     import tomllib
@@ -25,7 +25,7 @@ else:
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: str | None = None) -> str:
     project = tomllib.loads((PYTHON_SOURCE / "pyproject.toml").read_text())["project"]
     name = f"{project['name']}-{project['version']}"
-    tag = "py3-none-" + sysconfig.get_platform().replace("-", "_").replace(".", "_")  # the jar has this machine's nats-server
+    tag = f"py3-none-{machine_tag()}"  # the jar has this machine's nats-server
     with tempfile.TemporaryDirectory() as directory:
         home, root = Path(directory, "home"), Path(directory, "wheel")
         _stage(home)

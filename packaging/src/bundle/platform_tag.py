@@ -5,6 +5,7 @@ import re
 import struct
 import subprocess
 import sys
+import sysconfig
 import tempfile
 import zipfile
 from collections.abc import Iterator
@@ -21,7 +22,7 @@ _PE_MACHINES = {0x8664: "amd64", 0xAA64: "arm64"}
 def platform_tag(runtime: Path, jar: Path) -> str:
     """Returns a manylinux tag, or the plain tag of this machine if the code needs more than the C library."""
     if platform.system() == "Darwin":
-        return f"macosx_{platform.mac_ver()[0].split('.')[0]}_0_{platform.machine()}"
+        return machine_tag()
     machine = (runtime / "bin/java").read_bytes()[_ELF_MACHINE]
     needs = "".join(_read_needs(data) for data in _contents(runtime, jar) if data[:4] == b"\x7fELF" and data[_ELF_MACHINE] == machine)
     libraries = set(re.findall(r"\(NEEDED\).*\[(?!ld-linux)(.+)]", needs))
@@ -30,6 +31,14 @@ def platform_tag(runtime: Path, jar: Path) -> str:
         return f"linux_{platform.machine()}"
     glibc = max([_OLDEST_GLIBC, *map(int, re.findall(r"Name: GLIBC_2\.(\d+)", needs))])
     return f"manylinux_2_{glibc}_{platform.machine()}"
+
+
+def machine_tag() -> str:
+    """Returns the plain tag of this machine. From macOS 11 on, installers accept only the minor version 0."""
+    if platform.system() != "Darwin":
+        return sysconfig.get_platform().replace("-", "_").replace(".", "_")
+    version = platform.mac_ver()[0].split(".")
+    return f"macosx_{version[0]}_{version[1] if version[0] == '10' else 0}_{platform.machine()}"
 
 
 def windows_cpu(program: Path) -> str:

@@ -14,7 +14,8 @@ if [ -n "$missing" ]; then
 fi
 
 unset UNIBUS_JAR
-"$root/bin/unibus" version >&2 # builds the jar unless it is current, and shows that it runs
+# Builds the jar unless it is current, and shows that it runs. Any other command would record class data, which the copy cannot use.
+"$root/bin/unibus" demo --help >/dev/null
 mkdir -p "$1/bin" "$1/lib"
 cp "$root/bin/unibus" "$1/bin"
 cp "$root/node/target/unibus.jar" "$1/lib"
