@@ -1,4 +1,4 @@
-// The agent of docs/guides/a2a.md, to which that page adds the route /rpc. Its argument is a loopback address.
+// The agent of docs/guides/ports.md, to which that page adds the route /rpc. Its argument is a loopback address.
 import { randomUUID } from 'node:crypto';
 import { AgentCard, Message } from '@a2a-js/sdk';
 import { AgentEvent, DefaultRequestHandler, InMemoryTaskStore } from '@a2a-js/sdk/server';

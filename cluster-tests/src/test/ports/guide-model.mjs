@@ -1,4 +1,4 @@
-// Stands in for the model's server of docs/guides/http-ports.md. Its argument is a loopback address.
+// Stands in for the model's server of docs/guides/ports.md. Its argument is a loopback address.
 import express from 'express';
 
 express()

@@ -84,6 +84,10 @@ async function search(page) {
   await press(page, 'Clear filters');
   await see(page, '#job-range', 'Jobs 1 to 25');
 
+  await type(page, 'Until', 'PT1H30M');
+  await see(page, '#job-range', 'No jobs found');
+  await type(page, 'Until', '');
+  await see(page, '#job-range', 'Jobs 1 to 25');
   await type(page, 'Until', '1h');
   await see(page, '#job-range', 'No jobs found');
   await type(page, 'Until', '2030-02-30');

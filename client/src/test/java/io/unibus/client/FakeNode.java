@@ -22,7 +22,7 @@ import java.util.concurrent.CountDownLatch;
 /**
  * {@link FakeRoutes} behind real HTTP on a loopback port, with faults on request. Handles one request at a time.
  */
-final class FakeNode implements AutoCloseable {
+public final class FakeNode implements AutoCloseable {
     /** The pseudo status of a successful answer whose body stops after its first byte. */
     private static final int STALLED = -200;
 
@@ -37,7 +37,7 @@ final class FakeNode implements AutoCloseable {
         this.server = server;
     }
 
-    static FakeNode start() throws IOException {
+    public static FakeNode start() throws IOException {
         // Otherwise each answer waits 40 ms for a delayed acknowledgement of its header.
         System.setProperty("sun.net.httpserver.nodelay", "true");
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -47,7 +47,7 @@ final class FakeNode implements AutoCloseable {
         return node;
     }
 
-    URI url() {
+    public URI url() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
@@ -58,16 +58,16 @@ final class FakeNode implements AutoCloseable {
     }
 
     /** Returns the requests so far, like {@code POST /rooms as U…}. */
-    List<String> requests() {
+    public List<String> requests() {
         return requests;
     }
 
-    List<String> writes() {
+    public List<String> writes() {
         return requests.stream().filter(line -> !line.startsWith("GET ")).toList();
     }
 
     /** Adds a room without a request, for example one of an earlier version. */
-    FakeRoom add(FakeRoom room) {
+    public FakeRoom add(FakeRoom room) {
         return routes.add(room);
     }
 
@@ -76,7 +76,7 @@ final class FakeNode implements AutoCloseable {
     }
 
     /** Carries out the next request that begins with {@code prefix}, and loses the answer. */
-    void loseAnswerTo(String prefix) {
+    public void loseAnswerTo(String prefix) {
         faults.add(new Fault(prefix, request -> {
             routes.answer(request);
             return Optional.empty();
@@ -102,7 +102,7 @@ final class FakeNode implements AutoCloseable {
     }
 
     /** Keeps the next request that begins with {@code prefix} waiting for an answer that never comes. */
-    void hang(String prefix) {
+    public void hang(String prefix) {
         faults.add(new Fault(prefix, request -> {
             awaitClose();
             return Optional.empty();
@@ -126,19 +126,19 @@ final class FakeNode implements AutoCloseable {
     }
 
     /** Answers the next request that begins with {@code prefix} with this, without carrying it out. */
-    void answerWith(String prefix, int status, String contentType, String body) {
+    public void answerWith(String prefix, int status, String contentType, String body) {
         faults.add(new Fault(prefix, request -> Optional.of(new Answer(status, contentType, body.getBytes(UTF_8)))));
     }
 
     /** Answers the next request that begins with {@code prefix} with this page of a list and a link to the next one. */
-    void answerWithPage(String prefix, String body, String link) {
+    public void answerWithPage(String prefix, String body, String link) {
         faults.add(new Fault(
                 prefix,
                 request -> Optional.of(new Answer(200, "application/json", body.getBytes(UTF_8), Optional.of(link)))));
     }
 
     /** Answers the next request that begins with {@code prefix} with the headers and half of the body. */
-    void stall(String prefix) {
+    public void stall(String prefix) {
         faults.add(new Fault(
                 prefix, request -> Optional.of(new Answer(STALLED, "application/json", new byte[] {'{'}))));
     }

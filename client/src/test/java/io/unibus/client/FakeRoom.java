@@ -37,10 +37,10 @@ import java.util.stream.Collectors;
  * A room of {@link FakeNode}, with its chain when it is encrypted. Simulates changes by other owners' clients and, on
  * request, a node that lies. Thread-safe, so that tests can inspect and change it during requests.
  */
-final class FakeRoom {
+public final class FakeRoom {
     private static final Instant TIME = Instant.parse("2026-11-21T08:50:00Z");
 
-    final RoomId id;
+    public final RoomId id;
     final Subject subject;
     private RoomPolicy policy;
     private final Endpoint owner;
@@ -81,7 +81,7 @@ final class FakeRoom {
     }
 
     /** Returns a new encrypted room of an owner. */
-    static FakeRoom madeBy(Identity owner, SeededRandom random) {
+    public static FakeRoom madeBy(Identity owner, SeededRandom random) {
         return madeBy(owner, RoomPolicy.DEFAULT, random);
     }
 
@@ -119,7 +119,7 @@ final class FakeRoom {
         return new Room(id, subject, epoch, policy, owner, rekeyRequired, TIME, TIME);
     }
 
-    synchronized Epoch epoch() {
+    public synchronized Epoch epoch() {
         return epoch;
     }
 
@@ -127,23 +127,23 @@ final class FakeRoom {
         return List.copyOf(members.values());
     }
 
-    synchronized Optional<Member> member(Endpoint endpoint) {
+    public synchronized Optional<Member> member(Endpoint endpoint) {
         return Optional.ofNullable(members.get(endpoint));
     }
 
-    synchronized Optional<SealedKey> key(Epoch of, Endpoint endpoint) {
+    public synchronized Optional<SealedKey> key(Epoch of, Endpoint endpoint) {
         return Optional.ofNullable(keys.getOrDefault(of, Map.of()).get(endpoint));
     }
 
-    synchronized Optional<ChainState> chain() {
+    public synchronized Optional<ChainState> chain() {
         return chain;
     }
 
-    synchronized Optional<ChainHead> head() {
+    public synchronized Optional<ChainHead> head() {
         return chain.map(ChainState::head);
     }
 
-    synchronized List<RoomLink> links() {
+    public synchronized List<RoomLink> links() {
         return List.copyOf(links);
     }
 
@@ -186,7 +186,7 @@ final class FakeRoom {
     }
 
     /** Adds a member, signed by an owner. */
-    synchronized void joinBy(Identity author, Endpoint endpoint, MemberRole role) {
+    public synchronized void joinBy(Identity author, Endpoint endpoint, MemberRole role) {
         RoomSecret secret = secretOf(author);
         Map<Endpoint, SealedKey> sealed = sealed(secret, epoch, author.endpoint(), Set.of(endpoint));
         sign(author, follow(author).add(endpoint, role).keys(sealed), sealed);
@@ -203,7 +203,7 @@ final class FakeRoom {
     }
 
     /** Gives all members a new secret except those who are {@code gone}, who are removed; signed by an owner. */
-    synchronized RoomSecret rekeyBy(Identity author, SeededRandom random, Endpoint... gone) {
+    public synchronized RoomSecret rekeyBy(Identity author, SeededRandom random, Endpoint... gone) {
         return rekeyBy(author, random, UnaryOperator.identity(), gone);
     }
 
@@ -229,7 +229,7 @@ final class FakeRoom {
     }
 
     /** Truncates the chain to this many links, like a node that was restored from a backup. */
-    synchronized void rollBack(int number) {
+    public synchronized void rollBack(int number) {
         ChainState state = accepted(ChainRules.create(link(1)));
         for (RoomLink link : links.subList(1, number)) {
             state = accepted(ChainRules.next(state, link));
@@ -261,7 +261,7 @@ final class FakeRoom {
     }
 
     /** Shows these links as the chain from now on, in pages. */
-    synchronized void showLinks(Collection<EncodedLink> lie) {
+    public synchronized void showLinks(Collection<EncodedLink> lie) {
         List<EncodedLink> shown = List.copyOf(lie);
         shownLinks = from -> page(shown, from);
     }

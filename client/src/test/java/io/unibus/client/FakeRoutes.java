@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
  * The routes of a control plane in memory, without a transport. Implements only the rules of rooms that clients depend
  * on; encrypted rooms change only with valid links. Answers one request at a time.
  */
-final class FakeRoutes {
+public final class FakeRoutes {
     private final Map<RoomId, FakeRoom> rooms = new ConcurrentHashMap<>();
     private final Set<RoomId> tombstones = ConcurrentHashMap.newKeySet();
 
@@ -49,8 +49,8 @@ final class FakeRoutes {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Answer(int status, String contentType, byte[] body, Optional<String> link) {
-        Answer(int status, String contentType, byte[] body) {
+    public record Answer(int status, String contentType, byte[] body, Optional<String> link) {
+        public Answer(int status, String contentType, byte[] body) {
             this(status, contentType, body, Optional.empty());
         }
 
@@ -74,7 +74,7 @@ final class FakeRoutes {
             }));
         }
 
-        static Answer problem(int status, String code) {
+        public static Answer problem(int status, String code) {
             return problem(status, code, json -> {});
         }
     }

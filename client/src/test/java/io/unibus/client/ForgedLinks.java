@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** Creates links that no honest client makes. */
-final class ForgedLinks {
+public final class ForgedLinks {
     private ForgedLinks() {}
 
     /** Returns the link after {@code before} by which {@code author} adds an owner, signed by any signer. */
-    static RoomLink adding(ChainState before, Endpoint ghost, Endpoint author, Identity signer) {
+    public static RoomLink adding(ChainState before, Endpoint ghost, Endpoint author, Identity signer) {
         List<ChainMember> members = new ArrayList<>(before.members().values());
         members.add(new ChainMember(ghost, MemberRole.OWNER, Optional.empty()));
         LinkContent last = before.link().content();

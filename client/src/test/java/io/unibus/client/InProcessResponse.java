@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Makes answers to HTTP requests that have crossed no socket. */
-final class InProcessResponse {
+public final class InProcessResponse {
     private InProcessResponse() {}
 
     /** @param more further header fields */
-    static NodeAnswer of(FakeRoutes.Answer answer, Map<String, ?> more) {
+    public static NodeAnswer of(FakeRoutes.Answer answer, Map<String, ?> more) {
         Map<String, List<String>> fields = new HashMap<>();
         fields.put("content-type", List.of(answer.contentType()));
         more.forEach((name, value) -> fields.put(name.toLowerCase(Locale.ROOT), List.of(value.toString())));

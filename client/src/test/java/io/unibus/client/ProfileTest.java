@@ -95,10 +95,19 @@ final class ProfileTest {
         String text =
                 "# für\r\nversion = 1\r\nseed=\"" + seed + "\"\r\nurls=https://a.example:8420, https://[::1] # two";
 
-        Profile loaded = Profile.load(write(text.getBytes(StandardCharsets.UTF_16)));
+        Profile loaded = Profile.load(write(("\ufeff" + text).getBytes(StandardCharsets.UTF_8)));
 
         assertThat(loaded.identity().endpoint()).isEqualTo(identity.endpoint());
         assertThat(loaded.urls()).isEqualTo(URLS);
+    }
+
+    @Test
+    void profileInAnotherEncodingIsRefused() throws IOException {
+        Path saved = write(("version=1\nseed=" + seed + "\nurls=https://a.example").getBytes(StandardCharsets.UTF_16));
+
+        assertThatExceptionOfType(IdentityException.class)
+                .isThrownBy(() -> Profile.load(saved))
+                .withMessageEndingWith("save it as UTF-8");
     }
 
     @Test

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The faults that a scenario causes in a simulated queue and its members. */
-final class QueueFaults {
-    static final Duration LONGEST_FAULT = Duration.ofSeconds(60);
+public final class QueueFaults {
+    public static final Duration LONGEST_FAULT = Duration.ofSeconds(60);
     private static final Duration MOMENT = Duration.ofMillis(20);
 
     private final SimulatedWorld world;
@@ -23,14 +23,14 @@ final class QueueFaults {
     private final Map<String, Consumer<SimulatedPeer>> faults = new LinkedHashMap<>();
 
     /** The runs whose handlers could not be stopped in time, and those that had a reason to stop them. */
-    final Set<SimulatedProcess> frozen = new HashSet<>();
+    public final Set<SimulatedProcess> frozen = new HashSet<>();
 
-    final Set<SimulatedProcess> stopped = new HashSet<>();
-    long copiedAt;
-    long restoredAt;
+    public final Set<SimulatedProcess> stopped = new HashSet<>();
+    public long copiedAt;
+    public long restoredAt;
 
     /** @param program runs at each start of a peer */
-    QueueFaults(SimulatedWorld world, SimulatedRoom room, Consumer<SimulatedPeer> program) {
+    public QueueFaults(SimulatedWorld world, SimulatedRoom room, Consumer<SimulatedPeer> program) {
         this.world = world;
         this.time = world.time;
         this.room = room;
@@ -38,7 +38,7 @@ final class QueueFaults {
         this.program = program;
     }
 
-    void choose(boolean isMild, boolean restores, boolean resizes) {
+    public void choose(boolean isMild, boolean restores, boolean resizes) {
         faults.put("trim", peer -> storage.trim(time.random().nextInt(2)));
         faults.put("rekey", peer -> world.rekey(room));
         faults.put("replay", peer -> replay());
@@ -66,20 +66,20 @@ final class QueueFaults {
     }
 
     /** Causes one of the chosen faults, and returns its name. */
-    String strike(SimulatedPeer peer) {
+    public String strike(SimulatedPeer peer) {
         Map.Entry<String, Consumer<SimulatedPeer>> fault = time.oneOf(List.copyOf(faults.entrySet()));
         peer.note("draws the fault: " + fault.getKey());
         fault.getValue().accept(peer);
         return fault.getKey();
     }
 
-    List<SimulatedPeer> members() {
+    public List<SimulatedPeer> members() {
         return world.peers.stream()
                 .filter(peer -> room.hasMember(peer.endpoint()))
                 .toList();
     }
 
-    void start(SimulatedPeer peer) {
+    public void start(SimulatedPeer peer) {
         peer.network.heal();
         peer.start();
         assertThat(time.passUntil(() -> peer.canUse(room), LONGEST_FAULT))

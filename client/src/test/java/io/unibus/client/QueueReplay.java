@@ -26,9 +26,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Reads the whole log of a simulated queue with its owner's keys, also the part that was trimmed. */
-final class QueueReplay implements MemberRoles {
+public final class QueueReplay implements MemberRoles {
     /** Sees each batch that counts, just after the ledger has applied it. */
-    interface Observer {
+    public interface Observer {
         void counted(StoredFrame frame, QueueBatch batch, QueueLedger.FrameEffect effect);
     }
 
@@ -36,12 +36,12 @@ final class QueueReplay implements MemberRoles {
     private final Identity owner;
     private final Map<Epoch, EpochFrameKey> keys = new HashMap<>();
 
-    QueueReplay(SimulatedRoom room, Identity owner) {
+    public QueueReplay(SimulatedRoom room, Identity owner) {
         this.room = room;
         this.owner = owner;
     }
 
-    EpochFrameKey keyOf(Epoch wanted) {
+    public EpochFrameKey keyOf(Epoch wanted) {
         return keys.computeIfAbsent(wanted, epoch -> {
             RoomLink begin = room.control().links().stream()
                     .filter(link -> link.content().epoch().equals(epoch))
@@ -53,7 +53,7 @@ final class QueueReplay implements MemberRoles {
         });
     }
 
-    QueueLedger emptyLedger() {
+    public QueueLedger emptyLedger() {
         return QueueLedger.empty(room.policy().history().orElseThrow(), this);
     }
 
@@ -96,7 +96,7 @@ final class QueueReplay implements MemberRoles {
                         action instanceof LinkAction.Add added ? Optional.of(added.role()) : Optional.empty());
     }
 
-    LedgerState run(Observer observer) {
+    public LedgerState run(Observer observer) {
         QueueLedger ledger = emptyLedger();
         for (SimulatedHistory.Entry entry : room.history().entries()) {
             QueueBatch batch = batchOf(entry);
@@ -108,7 +108,7 @@ final class QueueReplay implements MemberRoles {
         return ledger.state();
     }
 
-    QueueBatch batchOf(SimulatedHistory.Entry entry) {
+    public QueueBatch batchOf(SimulatedHistory.Entry entry) {
         FrameHeader header = entry.header().orElseThrow();
         try (FrameOpener opener = keyOf(header.epoch()).opener(header.sender(), header.session())) {
             FrameMessage message = opener.open(SealedFrame.parse(entry.frame().bytes()))

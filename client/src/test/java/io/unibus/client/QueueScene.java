@@ -14,46 +14,46 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A queue in simulated time whose three members are started. Closed by the test, which fails if a client had a fault. */
-final class QueueScene implements AutoCloseable {
-    static final Duration MOMENT = Duration.ofSeconds(3);
+public final class QueueScene implements AutoCloseable {
+    public static final Duration MOMENT = Duration.ofSeconds(3);
 
     /** The time after which a run that waits has parked. */
-    static final Duration PARKED = MOMENT.plusSeconds(5);
+    public static final Duration PARKED = MOMENT.plusSeconds(5);
 
-    static final Duration LONG = Duration.ofMinutes(10);
-    static final Duration MAX_AGE = Duration.ofMinutes(20);
-    static final JobRequest JOB = JobRequest.to("work").lease(Duration.ofSeconds(30));
+    public static final Duration LONG = Duration.ofMinutes(10);
+    public static final Duration MAX_AGE = Duration.ofMinutes(20);
+    public static final JobRequest JOB = JobRequest.to("work").lease(Duration.ofSeconds(30));
 
-    final SimulatedWorld world = new SimulatedWorld(1);
-    final SimulatedRoom room;
-    final SimulatedQueue storage;
+    public final SimulatedWorld world = new SimulatedWorld(1);
+    public final SimulatedRoom room;
+    public final SimulatedQueue storage;
 
     /** The beginnings and the interruptions of the handlers that take their time. */
-    final List<String> runs = new ArrayList<>();
+    public final List<String> runs = new ArrayList<>();
 
     private final SimulatedThreads threads = world.time.useThreads();
 
-    QueueScene() {
+    public QueueScene() {
         this(HistoryPolicy.LEAST_BYTES);
     }
 
-    QueueScene(long bytes) {
+    public QueueScene(long bytes) {
         room = world.addRoom(RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(MAX_AGE, bytes)));
         storage = world.node.queue(room);
         world.start(world.peers);
     }
 
-    JobQueue jobs(SimulatedPeer peer) {
+    public JobQueue jobs(SimulatedPeer peer) {
         return peer.in(room).jobs();
     }
 
     /** Submits a job as Alice. */
-    JobHandle submit(JobRequest request) {
+    public JobHandle submit(JobRequest request) {
         return jobs(world.alice).submit(request);
     }
 
     /** Starts a worker that echoes each job after some time. */
-    void work(SimulatedPeer peer, Duration length) {
+    public void work(SimulatedPeer peer, Duration length) {
         SimulatedProcess process = peer.process();
         work(peer, job -> {
             runs.add(peer.name + " " + job.attempt());
@@ -68,24 +68,24 @@ final class QueueScene implements AutoCloseable {
         });
     }
 
-    void work(SimulatedPeer peer, JobHandler handler) {
+    public void work(SimulatedPeer peer, JobHandler handler) {
         jobs(peer).work("work", handler);
         world.time.pass(MOMENT);
     }
 
-    SimulatedPeer started(SimulatedPeer peer) {
+    public SimulatedPeer started(SimulatedPeer peer) {
         world.start(List.of(peer));
         return peer;
     }
 
-    void isolate(SimulatedPeer peer) {
+    public void isolate(SimulatedPeer peer) {
         peer.network.reachesBus = false;
         peer.network.requestFailure = 1;
         world.cut(peer);
     }
 
     /** Waits for the next checkpoint, and trims the log up to it. */
-    void trim() {
+    public void trim() {
         long end = room.history().last();
         assertThat(world.time.passUntil(
                         () -> storage.checkpoints().stream().anyMatch(one -> one.position() >= end), LONG))
@@ -93,7 +93,7 @@ final class QueueScene implements AutoCloseable {
         storage.trim(0);
     }
 
-    static void assertFails(String code, JobHandle job) {
+    public static void assertFails(String code, JobHandle job) {
         assertThatThrownBy(() -> job.await(LONG))
                 .isInstanceOfSatisfying(
                         CallException.class, error -> assertThat(error.code()).isEqualTo(code));

@@ -25,17 +25,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The programs of a {@link QueueScenario}: they submit, control and run jobs, and note what they see. */
-final class QueueWorkload {
-    static final Duration LEASE = Duration.ofSeconds(15);
-    static final Duration TICK = Duration.ofSeconds(20);
-    static final int STARTS = 2;
-    static final Duration PERIOD = Duration.ofSeconds(10);
+/** The programs of a {@code QueueScenario}: they submit, control and run jobs, and note what they see. */
+public final class QueueWorkload {
+    public static final Duration LEASE = Duration.ofSeconds(15);
+    public static final Duration TICK = Duration.ofSeconds(20);
+    public static final int STARTS = 2;
+    public static final Duration PERIOD = Duration.ofSeconds(10);
 
     private static final Duration MOMENT = Duration.ofMillis(20);
 
     /** The behaviour of a handler, with the outcome and the last attempt that it has if no fault interferes. */
-    enum Plan {
+    public enum Plan {
         QUICK("done", 1),
         SLOW("done", 1),
         STEPS("done", 1),
@@ -43,8 +43,8 @@ final class QueueWorkload {
         BAD("bad", 1),
         STUCK("time-limit", 2);
 
-        final String outcome;
-        final int attempts;
+        public final String outcome;
+        public final int attempts;
 
         Plan(String outcome, int attempts) {
             this.outcome = outcome;
@@ -53,37 +53,37 @@ final class QueueWorkload {
     }
 
     /** A submission that has succeeded. Its outcome is a result's text or an error's code, or empty if the wait has failed. */
-    record Accepted(JobHandle job, long at, SimulatedProcess run, CompletableFuture<String> outcome) {}
+    public record Accepted(JobHandle job, long at, SimulatedProcess run, CompletableFuture<String> outcome) {}
 
     /** One run of a handler. */
-    record Start(IncomingJob job, long at, SimulatedProcess run, CompletableFuture<Long> end) {
-        Plan plan() {
+    public record Start(IncomingJob job, long at, SimulatedProcess run, CompletableFuture<Long> end) {
+        public Plan plan() {
             return Plan.valueOf(job.text().strip());
         }
 
-        Optional<String> group() {
+        public Optional<String> group() {
             return Optional.ofNullable(job.headers().get("group"));
         }
     }
 
-    final List<Accepted> accepted = new ArrayList<>();
-    final List<Start> starts = new ArrayList<>();
-    final List<Start> interrupted = new ArrayList<>();
-    final Map<String, Set<String>> stepValues = new HashMap<>();
+    public final List<Accepted> accepted = new ArrayList<>();
+    public final List<Start> starts = new ArrayList<>();
+    public final List<Start> interrupted = new ArrayList<>();
+    public final Map<String, Set<String>> stepValues = new HashMap<>();
 
     /** The jobs that somebody has tried to cancel, retry or forget. */
-    final Set<String> controlled = new HashSet<>();
+    public final Set<String> controlled = new HashSet<>();
 
     private final SimulatedTime time;
     private final SimulatedRoom room;
 
-    QueueWorkload(SimulatedTime time, SimulatedRoom room) {
+    public QueueWorkload(SimulatedTime time, SimulatedRoom room) {
         this.time = time;
         this.room = room;
     }
 
     /** Uses the queue on a thread of a peer, so that faults and other requests can come in between. */
-    void use(SimulatedPeer peer, Consumer<JobQueue> request) {
+    public void use(SimulatedPeer peer, Consumer<JobQueue> request) {
         peer.process().executor(ClientRuntime.Work.CALLS).execute(() -> {
             try {
                 if (peer.canUse(room)) {
@@ -95,7 +95,7 @@ final class QueueWorkload {
         });
     }
 
-    void work(SimulatedPeer peer) {
+    public void work(SimulatedPeer peer) {
         SimulatedProcess run = peer.process();
         JobHandler handler = job -> handle(peer, new Start(job, time.nanos(), run, new CompletableFuture<>()));
         use(peer, queue -> {
@@ -137,7 +137,7 @@ final class QueueWorkload {
         job.reply("done " + value);
     }
 
-    void submit(SimulatedPeer peer) {
+    public void submit(SimulatedPeer peer) {
         boolean isLimited = time.chance(0.2);
         List<JobRequest> requests = Stream.generate(() -> isLimited ? request("limited", Plan.QUICK) : randomRequest())
                 .limit(1 + time.random().nextInt(4))
@@ -146,7 +146,7 @@ final class QueueWorkload {
     }
 
     /** Submits more than the queue can hold at once. */
-    void flood(SimulatedPeer peer) {
+    public void flood(SimulatedPeer peer) {
         submit(
                 peer,
                 Collections.nCopies(
@@ -193,7 +193,7 @@ final class QueueWorkload {
         return time.chance(0.35) ? request.group(name).header("group", name) : request;
     }
 
-    void control(SimulatedPeer peer) {
+    public void control(SimulatedPeer peer) {
         use(peer, queue -> {
             List<JobInfo> jobs = queue.list().stream()
                     .filter(job -> job.service().equals("work"))
@@ -208,7 +208,7 @@ final class QueueWorkload {
     }
 
     /** Stores the one schedule again, as a program does at each start. */
-    void schedule(SimulatedPeer peer) {
+    public void schedule(SimulatedPeer peer) {
         use(
                 peer,
                 queue -> queue.schedule(

@@ -56,6 +56,9 @@ final class RoomFinderTest {
         assertThatExceptionOfType(ProblemException.class)
                 .isThrownBy(() -> alice(node).find("team"))
                 .withMessageContaining("not a member of a room with the id or subject team");
+        assertThatExceptionOfType(ProblemException.class)
+                .isThrownBy(() -> alice(node).find("x".repeat(1 << 20)))
+                .satisfies(error -> assertThat(error.getMessage()).hasSizeLessThan(500));
     }
 
     @Test

@@ -7,19 +7,19 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Repeatable "secure" random bytes for tests. {@code -Dunibus.seed} picks other bytes. */
-final class SeededRandom extends SecureRandom {
+public final class SeededRandom extends SecureRandom {
     private static final long serialVersionUID = 1L;
     private static final long SEED = Long.getLong("unibus.seed", 1);
     private static final Map<String, Integer> callsByClass = new ConcurrentHashMap<>();
 
     private final Random random;
 
-    SeededRandom(long seed) {
+    public SeededRandom(long seed) {
         this.random = new Random(seed);
     }
 
     /** Returns other bytes at each call. They do not depend on the calls of other classes. */
-    static SeededRandom fresh() {
+    public static SeededRandom fresh() {
         String caller = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .getCallerClass()
                 .getName();

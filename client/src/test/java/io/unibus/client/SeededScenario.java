@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 
 /** The work and the faults that one seed chooses for simulated clients. Used once. */
-interface SeededScenario {
+public interface SeededScenario {
     /** Plays the scenario, and returns the promises that were broken. */
     List<String> play();
 

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** A server of the bus in simulated time, with the links to it. Each direction of a link keeps its order. */
-final class SimulatedBus {
+public final class SimulatedBus {
     private static final Duration FLUSH_LIMIT = Duration.ofSeconds(5);
     private static final Duration LATEST_REPEAT = Duration.ofSeconds(3);
 
@@ -59,12 +59,12 @@ final class SimulatedBus {
     }
 
     /** Ends all links, with everything that is on its way to the server. */
-    void restart() {
+    public void restart() {
         List.copyOf(links).forEach(link -> link.cut(true));
     }
 
     /** Returns the number of frames of calls that have reached the server so far. */
-    long directFrames() {
+    public long directFrames() {
         return directFrames;
     }
 
@@ -74,7 +74,7 @@ final class SimulatedBus {
     }
 
     /** Makes a history store a frame, and passes it on if it does. */
-    void store(SimulatedRoom room, String id, byte[] bytes) {
+    public void store(SimulatedRoom room, String id, byte[] bytes) {
         room.history().store(id, room.header(bytes), bytes).ifPresent(frame -> {
             BusMessage stored =
                     new BusMessage(room.heard(), id, frame.position(), Optional.of(frame.storedAt()), bytes);
@@ -82,7 +82,7 @@ final class SimulatedBus {
         });
     }
 
-    boolean isSubscribed(Endpoint peer, SimulatedRoom room) {
+    public boolean isSubscribed(Endpoint peer, SimulatedRoom room) {
         return links.stream().anyMatch(link -> link.peer.equals(peer) && link.subscriptions.contains(room.heard()));
     }
 

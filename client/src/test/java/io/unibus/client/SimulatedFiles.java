@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** The stored files of a queue at the simulated node. It frees only those that are deleted. */
-final class SimulatedFiles {
+public final class SimulatedFiles {
     private record File(FileStatus status, Map<Integer, byte[]> chunks) {}
 
     private final SimulatedTime time;
@@ -27,10 +27,10 @@ final class SimulatedFiles {
     private Map<String, File> copied = Map.of();
 
     /** The node's limit, of which new jobs leave a quarter free. */
-    long maxBytes = Long.MAX_VALUE;
+    public long maxBytes = Long.MAX_VALUE;
 
     /** True while each request fails for now. */
-    boolean isUnavailable;
+    public boolean isUnavailable;
 
     int chunkReads;
 
@@ -38,11 +38,11 @@ final class SimulatedFiles {
         this.time = time;
     }
 
-    int count() {
+    public int count() {
         return files.size();
     }
 
-    long bytes() {
+    public long bytes() {
         return files.values().stream()
                 .mapToLong(file -> bytesOf(file.status().reservation()))
                 .sum();
@@ -53,7 +53,7 @@ final class SimulatedFiles {
     }
 
     /** Keeps only some files, as a node does with those of the newest checkpoint. */
-    void retain(Collection<String> ids) {
+    public void retain(Collection<String> ids) {
         files.keySet().retainAll(ids);
     }
 

@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /** The stream of a room with history. Remembers every frame that it ever had, with the verdict of {@link VerdictModel}. */
-final class SimulatedHistory {
+public final class SimulatedHistory {
     private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
 
     /**
@@ -23,7 +23,7 @@ final class SimulatedHistory {
      * @param header empty in a room without encryption
      * @param isAccepted whether a reader of all earlier frames accepts it
      */
-    record Entry(StoredFrame frame, Optional<FrameHeader> header, boolean isAccepted) {
+    public record Entry(StoredFrame frame, Optional<FrameHeader> header, boolean isAccepted) {
         long position() {
             return frame.position();
         }
@@ -95,23 +95,23 @@ final class SimulatedHistory {
     }
 
     /** Lets all frames expire but this number of the newest. */
-    void trimTo(int kept) {
+    public void trimTo(int kept) {
         expired = Math.max(expired, entries.size() - kept);
         everExpired.addAll(entries.subList(0, expired));
         time.note("the history has expired up to " + expired);
     }
 
     /** Returns the positions that pages leave out, as for a member who was invited after them. A test may add to them. */
-    SortedSet<Long> withheld() {
+    public SortedSet<Long> withheld() {
         return withheld;
     }
 
     /** Returns the positions that a bad disk has lost, to which a test may add. */
-    SortedSet<Long> damaged() {
+    public SortedSet<Long> damaged() {
         return damaged;
     }
 
-    void copy() {
+    public void copy() {
         copiedEntries = entries.size();
         copiedExpired = expired;
     }
@@ -132,21 +132,21 @@ final class SimulatedHistory {
         return imported;
     }
 
-    long first() {
+    public long first() {
         return expired + 1L;
     }
 
-    long last() {
+    public long last() {
         return entries.size();
     }
 
     /** Returns the frames that can be read. */
-    List<Entry> kept() {
+    public List<Entry> kept() {
         return entries.subList(expired, entries.size());
     }
 
     /** Returns the frames that no restore has discarded, also those that have expired. */
-    List<Entry> entries() {
+    public List<Entry> entries() {
         return entries;
     }
 

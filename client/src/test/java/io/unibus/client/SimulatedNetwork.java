@@ -4,38 +4,38 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** The faults on the paths between one peer and the node. */
-final class SimulatedNetwork {
+public final class SimulatedNetwork {
     /** The share of the peer's frames that a history does not store, as during an election. */
-    double storageLoss;
+    public double storageLoss;
 
     /** The share of frames that the bus does not deliver to the peer. */
-    double deliveryLoss;
+    public double deliveryLoss;
 
     /** The share of frames and hints that arrive twice. */
-    double repetition;
+    public double repetition;
 
-    double hintLoss;
+    public double hintLoss;
 
     /** The share of requests that are refused, lost, or carried out without an answer. */
-    double requestFailure;
+    public double requestFailure;
 
-    Duration longestDelay = Duration.ofMillis(3);
+    public Duration longestDelay = Duration.ofMillis(3);
 
     /** The time that each direction of a link to the bus takes besides its random delay. */
-    Duration latency = Duration.ZERO;
+    public Duration latency = Duration.ZERO;
 
     /** The rate at which the bus delivers to the peer. The server queues the rest. */
-    long bytesPerSecond = Long.MAX_VALUE;
+    public long bytesPerSecond = Long.MAX_VALUE;
 
     /** The simulated time until which a large upload holds back all that the peer sends to the bus. */
-    long uploadEndsAt;
+    public long uploadEndsAt;
 
     /** The answer to each request that would change something; empty while the node makes changes. */
-    Optional<FakeRoutes.Answer> refusalOfChanges = Optional.empty();
+    public Optional<FakeRoutes.Answer> refusalOfChanges = Optional.empty();
 
-    boolean reachesBus = true;
+    public boolean reachesBus = true;
 
-    void heal() {
+    public void heal() {
         storageLoss = 0;
         deliveryLoss = 0;
         repetition = 0;

@@ -33,8 +33,8 @@ import java.util.TreeSet;
 import java.util.function.IntConsumer;
 
 /** A node in simulated time: {@link FakeRoutes}, the histories of rooms, and a bus. Verifies no signature of a request. */
-final class SimulatedNode {
-    static final URI URL = URI.create("http://node.invalid:8420");
+public final class SimulatedNode {
+    public static final URI URL = URI.create("http://node.invalid:8420");
     static final URI BUS = URI.create("nats://node.invalid:4222");
 
     /** Few, so that short histories have several pages. */
@@ -54,26 +54,26 @@ final class SimulatedNode {
     private int requests;
 
     /** Receives the length of each page of a history before it is sent. */
-    IntConsumer onPage = length -> {};
+    public IntConsumer onPage = length -> {};
 
     /** The error of the time in its answers. */
-    Duration clockError = Duration.ZERO;
+    public Duration clockError = Duration.ZERO;
 
     SimulatedNode(SimulatedTime time) {
         this.time = time;
         this.bus = new SimulatedBus(time, rooms.values());
     }
 
-    SimulatedBus bus() {
+    public SimulatedBus bus() {
         return bus;
     }
 
-    Collection<SimulatedRoom> rooms() {
+    public Collection<SimulatedRoom> rooms() {
         return rooms.values();
     }
 
     /** Returns the number of requests so far. */
-    int requests() {
+    public int requests() {
         return requests;
     }
 
@@ -88,12 +88,12 @@ final class SimulatedNode {
         return room;
     }
 
-    SimulatedQueue queue(SimulatedRoom room) {
+    public SimulatedQueue queue(SimulatedRoom room) {
         return Optional.ofNullable(queues.get(room.id())).orElseThrow();
     }
 
     /** Sends hints to the present and former members of a room, and adapts the permissions. */
-    void changed(SimulatedRoom room) {
+    public void changed(SimulatedRoom room) {
         room.control().members().forEach(member -> room.granted().add(member.endpoint()));
         room.granted().forEach(bus::hint);
         time.after(time.upTo(LONGEST_REVOCATION), () -> room.granted().removeIf(peer -> !room.hasMember(peer)));
@@ -104,7 +104,7 @@ final class SimulatedNode {
         return new ControlPlaneClient(http(caller, network, process), caller);
     }
 
-    ClusterHttp http(Endpoint caller, SimulatedNetwork network, SimulatedProcess process) {
+    public ClusterHttp http(Endpoint caller, SimulatedNetwork network, SimulatedProcess process) {
         NodeHttp.Transport transport = request -> InProcessResponse.dated(
                 withGeneration(exchange(request, caller, network)),
                 time.instant().plus(clockError));

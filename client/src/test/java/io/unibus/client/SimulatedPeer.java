@@ -21,11 +21,11 @@ import java.util.stream.LongStream;
  * A program with a real client in simulated time, over all its runs. It reads every room, with a saved position where there
  * is a history, and records what it sends, gets and is told.
  */
-final class SimulatedPeer {
-    static final String READER = "program";
+public final class SimulatedPeer {
+    public static final String READER = "program";
 
     /** @param rollbacks how often the peer had been told by then that a history went back */
-    record Delivery(RoomMessage message, long rollbacks) {}
+    public record Delivery(RoomMessage message, long rollbacks) {}
 
     /**
      * A subscription, or all those of one saved position.
@@ -33,7 +33,7 @@ final class SimulatedPeer {
      * @param after the position after which it begins
      * @param run the only run in which it reads; empty if it reads in all
      */
-    record Reader(RoomId room, long after, Optional<SimulatedProcess> run, List<Delivery> deliveries) {
+    public record Reader(RoomId room, long after, Optional<SimulatedProcess> run, List<Delivery> deliveries) {
         List<String> texts() {
             return deliveries.stream()
                     .map(delivery -> delivery.message().text())
@@ -43,29 +43,29 @@ final class SimulatedPeer {
 
     record Sent(RoomId room, String text, CompletableFuture<Receipt> receipt, SimulatedProcess run) {}
 
-    final String name;
-    final Identity identity;
-    final SimulatedNetwork network = new SimulatedNetwork();
+    public final String name;
+    public final Identity identity;
+    public final SimulatedNetwork network = new SimulatedNetwork();
     final List<Reader> readers = new ArrayList<>();
     final List<Sent> sent = new ArrayList<>();
-    final List<MessageLoss> losses = new ArrayList<>();
+    public final List<MessageLoss> losses = new ArrayList<>();
 
     /** The losses that its readers were called with. */
-    final List<MessageLoss> readerLosses = new ArrayList<>();
+    public final List<MessageLoss> readerLosses = new ArrayList<>();
 
-    final List<RefusedFrame> refusals = new ArrayList<>();
+    public final List<RefusedFrame> refusals = new ArrayList<>();
 
     /** The authors of the false checkpoints that its listener was told of. */
-    final List<Optional<Endpoint>> falseCheckpoints = new ArrayList<>();
+    public final List<Optional<Endpoint>> falseCheckpoints = new ArrayList<>();
 
     /** The events about members and due rekeys that its listener has got. */
-    final List<String> memberEvents = new ArrayList<>();
+    public final List<String> memberEvents = new ArrayList<>();
 
     /** The faults of its client. An exception would be caught there. */
-    final List<String> faults = new ArrayList<>();
+    public final List<String> faults = new ArrayList<>();
 
     /** Further options of its next client. */
-    UnaryOperator<UnibusClientBuilder> options = UnaryOperator.identity();
+    public UnaryOperator<UnibusClientBuilder> options = UnaryOperator.identity();
 
     private final SimulatedTime time;
     private final SimulatedNode node;
@@ -92,11 +92,11 @@ final class SimulatedPeer {
         return new SimulatedProcess(time, () -> faults.add("its client has ended after a fault"));
     }
 
-    Endpoint endpoint() {
+    public Endpoint endpoint() {
         return identity.endpoint();
     }
 
-    SimulatedProcess process() {
+    public SimulatedProcess process() {
         return process;
     }
 
@@ -104,26 +104,26 @@ final class SimulatedPeer {
         return runs;
     }
 
-    boolean isStarted() {
+    public boolean isStarted() {
         return client.isPresent();
     }
 
     /** Returns whether the program can call a method of a room now. */
-    boolean canUse(SimulatedRoom room) {
+    public boolean canUse(SimulatedRoom room) {
         return process.isRunning() && open.containsKey(room.id());
     }
 
-    BusRoom in(SimulatedRoom room) {
+    public BusRoom in(SimulatedRoom room) {
         return Optional.ofNullable(open.get(room.id())).orElseThrow();
     }
 
     /** Makes the saved position begin elsewhere than at the beginning, in the runs from now on. */
-    void readFrom(From position) {
+    public void readFrom(From position) {
         saved = position;
     }
 
     /** Keeps the runs from now on from rekeying by themselves. */
-    void rekeyManually() {
+    public void rekeyManually() {
         rekeysManually = true;
     }
 
@@ -133,7 +133,7 @@ final class SimulatedPeer {
     }
 
     /** Returns the operations on rooms, as a command with the same state directory has them. */
-    Rooms rooms() {
+    public Rooms rooms() {
         return new Rooms(node.client(endpoint(), network, process), identity, state.pins());
     }
 
@@ -151,12 +151,12 @@ final class SimulatedPeer {
                 .orElseThrow();
     }
 
-    List<String> texts(SimulatedRoom room) {
+    public List<String> texts(SimulatedRoom room) {
         return reader(room.id()).texts();
     }
 
     /** @throws UnreachableException when the node or the bus does not answer */
-    void start() {
+    public void start() {
         startWithoutReaders().onRoom(room -> {
             open.put(room.id(), room);
             if (!room.info().policy().isQueue()) {
@@ -171,7 +171,7 @@ final class SimulatedPeer {
         });
     }
 
-    UnibusClient startWithoutReaders() {
+    public UnibusClient startWithoutReaders() {
         note("starts");
         runs++;
         process = newProcess();
@@ -190,7 +190,7 @@ final class SimulatedPeer {
     }
 
     /** Adds a reader for the rest of this run. */
-    Reader subscribeAfter(SimulatedRoom room, long position) {
+    public Reader subscribeAfter(SimulatedRoom room, long position) {
         note("adds a reader after " + position);
         Reader reader = new Reader(room.id(), position, Optional.of(process), new ArrayList<>());
         readers.add(reader);
@@ -222,7 +222,7 @@ final class SimulatedPeer {
     }
 
     /** Publishes a text that no other message has. */
-    CompletableFuture<Receipt> publish(SimulatedRoom room, String text) {
+    public CompletableFuture<Receipt> publish(SimulatedRoom room, String text) {
         note("publishes " + text);
         CompletableFuture<Receipt> receipt = in(room).publish(text);
         sent.add(new Sent(room.id(), text, receipt, process));
@@ -231,7 +231,7 @@ final class SimulatedPeer {
         return receipt;
     }
 
-    void rekey(SimulatedRoom room) {
+    public void rekey(SimulatedRoom room) {
         note("rekeys");
         in(room).rekey();
         ownEpochs.put(room.id(), room.control().epoch());
@@ -249,7 +249,7 @@ final class SimulatedPeer {
     }
 
     /** Closes the client. */
-    void stop() {
+    public void stop() {
         note("stops");
         process.resume();
         client.ifPresent(UnibusClient::close);
@@ -257,7 +257,7 @@ final class SimulatedPeer {
     }
 
     /** Ends the run between two tasks, without a chance to store anything. */
-    void kill() {
+    public void kill() {
         note("is killed");
         process.shutDown(Duration.ZERO);
         node.bus().cut(endpoint());
@@ -269,7 +269,7 @@ final class SimulatedPeer {
         open.clear();
     }
 
-    void note(String event) {
+    public void note(String event) {
         time.note(name + " " + event);
     }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /** One run of a client in simulated time: it can be paused or killed, its handlers can be busy, and its clock wrong. */
-final class SimulatedProcess implements ClientRuntime {
+public final class SimulatedProcess implements ClientRuntime {
     private static final Duration LONGEST_WAIT_FOR_THREAD = Duration.ofMillis(2);
 
     private final SimulatedTime time;
@@ -26,17 +26,17 @@ final class SimulatedProcess implements ClientRuntime {
     private boolean hasEnded;
 
     /** @param onFatal called when the client ends itself after a fault */
-    SimulatedProcess(SimulatedTime time, Runnable onFatal) {
+    public SimulatedProcess(SimulatedTime time, Runnable onFatal) {
         this.time = time;
         this.onFatal = onFatal;
     }
 
-    void pause() {
+    public void pause() {
         pausedAt = isPaused ? pausedAt : time.nanos();
         isPaused = true;
     }
 
-    void resume() {
+    public void resume() {
         pausedNanos += isPaused ? time.nanos() - pausedAt : 0;
         isPaused = false;
         held.forEach(task -> schedule(Duration.ZERO, task));
@@ -44,28 +44,28 @@ final class SimulatedProcess implements ClientRuntime {
     }
 
     /** Returns the time of a monotonic clock that stands still during pauses. Call it while the process runs. */
-    long runningNanos() {
+    public long runningNanos() {
         return time.nanos() - pausedNanos;
     }
 
     /** Lets time pass as on a host that sleeps, whose monotonic clock stands still. */
-    void sleep(Duration duration) {
+    public void sleep(Duration duration) {
         pause();
         time.pass(duration);
         sleptNanos += duration.toNanos();
         resume();
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return !isPaused && !hasEnded;
     }
 
     /** Occupies the threads of handlers for some time. */
-    void keepBusy(Duration duration) {
+    public void keepBusy(Duration duration) {
         busyUntil = time.nanos() + duration.toNanos();
     }
 
-    void setClockError(Duration error) {
+    public void setClockError(Duration error) {
         clockError = error;
     }
 

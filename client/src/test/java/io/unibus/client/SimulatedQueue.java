@@ -28,11 +28,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The checkpoints and the kept frames of a queue at the simulated node. It trims the log. */
-final class SimulatedQueue {
+public final class SimulatedQueue {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Upload(StoredCheckpoint name, List<Long> pins, List<String> files, byte[] bytes) {}
 
-    final SimulatedFiles files;
+    public final SimulatedFiles files;
 
     private final SimulatedTime time;
     private final SimulatedHistory log;
@@ -44,9 +44,9 @@ final class SimulatedQueue {
     private Map<Long, StoredFrame> copiedKept = Map.of();
 
     /** The answer when a single frame is requested, with which a node can lie. */
-    Function<StoredFrame, Optional<StoredFrame>> shown = Optional::of;
+    public Function<StoredFrame, Optional<StoredFrame>> shown = Optional::of;
 
-    int frameRequests;
+    public int frameRequests;
 
     SimulatedQueue(SimulatedTime time, SimulatedRoom room) {
         this.time = time;
@@ -58,12 +58,12 @@ final class SimulatedQueue {
         log.limitTo(logBytes);
     }
 
-    List<StoredCheckpoint> checkpoints() {
+    public List<StoredCheckpoint> checkpoints() {
         return uploads.stream().map(Upload::name).toList();
     }
 
     /** Returns all that the node has stored. */
-    List<byte[]> stored() {
+    public List<byte[]> stored() {
         return Stream.concat(
                         uploads.stream().map(Upload::bytes),
                         log.everStored().stream().map(entry -> entry.frame().bytes()))
@@ -152,7 +152,7 @@ final class SimulatedQueue {
     }
 
     /** Purges the log up to a checkpoint that has at most this many newer ones, and keeps the frames that the newest pins. */
-    void trim(int newer) {
+    public void trim(int newer) {
         if (uploads.isEmpty()) {
             return;
         }
@@ -166,11 +166,11 @@ final class SimulatedQueue {
     }
 
     /** Frees the files that the newest checkpoint does not list. Call it only when no later record names one that is needed. */
-    void freeFiles() {
+    public void freeFiles() {
         files.retain(uploads.get(uploads.size() - 1).files());
     }
 
-    void copy() {
+    public void copy() {
         files.copy();
         log.copy();
         copiedUploads = List.copyOf(uploads);
@@ -178,7 +178,7 @@ final class SimulatedQueue {
     }
 
     /** Goes back to the last {@link #copy}. */
-    void restore() {
+    public void restore() {
         log.restore();
         files.restore();
         uploads = new ArrayList<>(copiedUploads);

@@ -16,16 +16,16 @@ import java.util.Set;
  * @param history empty for ever if the policy has none
  * @param granted those whom the bus lets use the room, which follows its members with a delay
  */
-record SimulatedRoom(FakeRoom control, RoomPolicy policy, SimulatedHistory history, Set<Endpoint> granted) {
-    RoomId id() {
+public record SimulatedRoom(FakeRoom control, RoomPolicy policy, SimulatedHistory history, Set<Endpoint> granted) {
+    public RoomId id() {
         return control.id;
     }
 
-    boolean hasHistory() {
+    public boolean hasHistory() {
         return policy.history().isPresent();
     }
 
-    boolean hasMember(Endpoint endpoint) {
+    public boolean hasMember(Endpoint endpoint) {
         return control.member(endpoint).isPresent();
     }
 
@@ -38,7 +38,7 @@ record SimulatedRoom(FakeRoom control, RoomPolicy policy, SimulatedHistory histo
     }
 
     /** Returns the header of a frame; empty in a room without encryption. */
-    Optional<FrameHeader> header(byte[] frame) {
+    public Optional<FrameHeader> header(byte[] frame) {
         try {
             return policy.encrypted() ? Optional.of(SealedFrame.parse(frame).header()) : Optional.empty();
         } catch (FrameRefusedException e) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Threads for tasks that block in simulated time, such as handlers of calls. Only one runs at a time, while the simulation's own
  * thread waits for it, so a seed still repeats its events. Closed by the test.
  */
-final class SimulatedThreads implements AutoCloseable {
+public final class SimulatedThreads implements AutoCloseable {
     /** The time for the requests of one task on a healthy network. */
     private static final Duration LONGEST_REQUESTS = Duration.ofMillis(100);
 
@@ -59,12 +59,12 @@ final class SimulatedThreads implements AutoCloseable {
     }
 
     /** Returns the number of tasks that wait in processes which run. */
-    long blocked() {
+    public long blocked() {
         return waiting.stream().filter(strand -> strand.mayGoOn.getAsBoolean()).count();
     }
 
     /** Lets a moment pass, and returns how many of the {@link #blocked} tasks have not ended. A request under way is no hang. */
-    long stuck() {
+    public long stuck() {
         List<BooleanSupplier> areOver = waiting.stream().map(Strand::endOfTask).toList();
         time.pass(LONGEST_REQUESTS);
         return areOver.stream().filter(isOver -> !isOver.getAsBoolean()).count();

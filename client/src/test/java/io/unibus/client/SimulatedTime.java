@@ -16,7 +16,7 @@ import java.util.function.BooleanSupplier;
  * The clock, the events and the random choices of one simulation. Events run on the calling thread in the order of their
  * times. An event that waits lets the others run meanwhile, so tasks interleave wherever a real one would block.
  */
-final class SimulatedTime {
+public final class SimulatedTime {
     private static final Instant BEGINNING = Instant.parse("2026-11-21T09:00:00Z");
 
     private record Event(long time, long number, Runnable action) {}
@@ -30,13 +30,13 @@ final class SimulatedTime {
     private long scheduled;
     private int depth;
 
-    SimulatedTime(long seed) {
+    public SimulatedTime(long seed) {
         // The first numbers of neighbouring seeds would be alike.
         this.random = new Random(new SplittableRandom(seed).nextLong());
     }
 
     /** Makes {@link #runApart} use threads from now on, and returns them for the caller to close. */
-    SimulatedThreads useThreads() {
+    public SimulatedThreads useThreads() {
         threads = Optional.of(new SimulatedThreads(this));
         return threads.get();
     }
@@ -46,35 +46,35 @@ final class SimulatedTime {
      *
      * @param mayGoOn whether the task's process runs
      */
-    void runApart(Runnable task, BooleanSupplier mayGoOn) {
+    public void runApart(Runnable task, BooleanSupplier mayGoOn) {
         threads.ifPresentOrElse(own -> own.run(task, mayGoOn), task);
     }
 
-    long nanos() {
+    public long nanos() {
         return now;
     }
 
-    Instant instant() {
+    public Instant instant() {
         return BEGINNING.plusNanos(now);
     }
 
-    Random random() {
+    public Random random() {
         return random;
     }
 
-    boolean chance(double probability) {
+    public boolean chance(double probability) {
         return random.nextDouble() < probability;
     }
 
-    Duration upTo(Duration longest) {
+    public Duration upTo(Duration longest) {
         return Duration.ofNanos(1 + (long) (random.nextDouble() * longest.toNanos()));
     }
 
-    <T> T oneOf(List<T> choices) {
+    public <T> T oneOf(List<T> choices) {
         return choices.get(random.nextInt(choices.size()));
     }
 
-    void after(Duration delay, Runnable action) {
+    public void after(Duration delay, Runnable action) {
         events.add(new Event(now + delay.toNanos(), scheduled++, action));
     }
 
@@ -83,12 +83,12 @@ final class SimulatedTime {
         return depth;
     }
 
-    void pass(Duration time) {
+    public void pass(Duration time) {
         passUntil(() -> false, time);
     }
 
     /** Runs events until a condition holds, and returns false when the limit has passed first. */
-    boolean passUntil(BooleanSupplier condition, Duration limit) {
+    public boolean passUntil(BooleanSupplier condition, Duration limit) {
         Optional<SimulatedThreads.Strand> apart = SimulatedThreads.current();
         if (apart.isPresent()) {
             return apart.get().await(condition, limit);
@@ -111,11 +111,11 @@ final class SimulatedTime {
     }
 
     /** Adds a line to the trace, which is the same in each run of a seed. */
-    void note(String event) {
+    public void note(String event) {
         trace.add(now / 1_000_000 + " ms: " + event);
     }
 
-    List<String> trace() {
+    public List<String> trace() {
         return trace;
     }
 }

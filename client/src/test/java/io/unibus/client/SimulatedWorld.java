@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /** A node and three peers with real clients, on one thread and in simulated time. The same seed gives the same events. */
-final class SimulatedWorld {
+public final class SimulatedWorld {
     /** Long enough for each retry, and for two of the rounds in which a client looks for what it has missed. */
     private static final Duration SETTLING = Duration.ofSeconds(70);
 
@@ -19,19 +19,19 @@ final class SimulatedWorld {
             .mapToObj(seed -> Identity.generate(new SeededRandom(seed)))
             .toList();
 
-    final SimulatedTime time;
-    final SimulatedNode node;
+    public final SimulatedTime time;
+    public final SimulatedNode node;
 
     /** The owner of all rooms. */
-    final SimulatedPeer alice;
+    public final SimulatedPeer alice;
 
-    final SimulatedPeer bob;
-    final SimulatedPeer carol;
-    final List<SimulatedPeer> peers;
+    public final SimulatedPeer bob;
+    public final SimulatedPeer carol;
+    public final List<SimulatedPeer> peers;
 
     private final SeededRandom secrets;
 
-    SimulatedWorld(long seed) {
+    public SimulatedWorld(long seed) {
         this.time = new SimulatedTime(seed);
         this.node = new SimulatedNode(time);
         this.secrets = new SeededRandom(seed + IDENTITIES.size());
@@ -41,12 +41,12 @@ final class SimulatedWorld {
         this.peers = new ArrayList<>(List.of(alice, bob, carol));
     }
 
-    static RoomPolicy withHistory(boolean isEncrypted) {
+    public static RoomPolicy withHistory(boolean isEncrypted) {
         return new RoomPolicy(isEncrypted).withHistory(HISTORY);
     }
 
     /** Adds a room that all peers have joined. */
-    SimulatedRoom addRoom(RoomPolicy policy) {
+    public SimulatedRoom addRoom(RoomPolicy policy) {
         FakeRoom control = FakeRoom.madeBy(alice.identity, policy, secrets);
         for (SimulatedPeer member : List.of(bob, carol)) {
             if (policy.encrypted()) {
@@ -61,12 +61,12 @@ final class SimulatedWorld {
     }
 
     /** Adds a queue of the least size that all peers have joined. */
-    SimulatedRoom addQueue(Duration maxAge) {
+    public SimulatedRoom addQueue(Duration maxAge) {
         return addRoom(RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(maxAge, HistoryPolicy.LEAST_BYTES)));
     }
 
     /** Adds a peer that has joined an encrypted room, and is not started yet. */
-    SimulatedPeer invite(SimulatedRoom room, String name) {
+    public SimulatedPeer invite(SimulatedRoom room, String name) {
         SimulatedPeer newcomer = new SimulatedPeer(name, Identity.generate(secrets), time, node);
         room.control().joinBy(alice.identity, newcomer.endpoint(), MemberRole.MEMBER);
         node.changed(room);
@@ -74,7 +74,7 @@ final class SimulatedWorld {
     }
 
     /** Adds another program with the identity of a member, which is not started yet. */
-    SimulatedPeer addTwin(SimulatedRoom room, SimulatedPeer member) {
+    public SimulatedPeer addTwin(SimulatedRoom room, SimulatedPeer member) {
         return joined(room, new SimulatedPeer(member.name + "'s twin", member.identity, time, node));
     }
 
@@ -85,13 +85,13 @@ final class SimulatedWorld {
     }
 
     /** Starts peers, and lets them subscribe. */
-    void start(List<SimulatedPeer> started) {
+    public void start(List<SimulatedPeer> started) {
         started.forEach(SimulatedPeer::start);
         time.pass(Duration.ofSeconds(1));
     }
 
     /** Replaces the key as another process of the owner does. */
-    void rekey(SimulatedRoom room) {
+    public void rekey(SimulatedRoom room) {
         room.control().rekeyBy(alice.identity, secrets);
         time.note("the room is in epoch " + room.control().epoch());
         node.changed(room);
@@ -105,7 +105,7 @@ final class SimulatedWorld {
     }
 
     /** Removes a member as another process of the owner does. */
-    void remove(SimulatedRoom room, SimulatedPeer member) {
+    public void remove(SimulatedRoom room, SimulatedPeer member) {
         member.note("is removed");
         if (room.policy().encrypted()) {
             room.control().rekeyBy(alice.identity, secrets, member.endpoint());
@@ -116,39 +116,39 @@ final class SimulatedWorld {
     }
 
     /** Makes a member leave an encrypted room, as another process of it does. */
-    void leave(SimulatedRoom room, SimulatedPeer member) {
+    public void leave(SimulatedRoom room, SimulatedPeer member) {
         member.note("leaves");
         room.control().leaveBy(member.identity);
         node.changed(room);
     }
 
     /** Makes the node list a member of a room as revoked. */
-    void revoke(SimulatedRoom room, Endpoint member) {
+    public void revoke(SimulatedRoom room, Endpoint member) {
         time.note("a member is revoked");
         room.control().revoke(member);
         node.changed(room);
     }
 
     /** Cuts the link of a peer, which connects again if its network lets it. */
-    void cut(SimulatedPeer peer) {
+    public void cut(SimulatedPeer peer) {
         peer.note("is cut off");
         node.bus().cut(peer.endpoint());
     }
 
     /** Restarts the node with the last copy of a history. The room's members and keys stay. */
-    void restore(SimulatedRoom room) {
+    public void restore(SimulatedRoom room) {
         putCopyBack(room);
         node.noteImport();
     }
 
     /** Restores from a copy of the data directory, of which the node knows nothing. */
-    void putCopyBack(SimulatedRoom room) {
+    public void putCopyBack(SimulatedRoom room) {
         node.bus().restart();
         room.history().restore();
     }
 
     /** Ends all faults, starts the peers that do not run, and lets everything come to rest. */
-    void settle() {
+    public void settle() {
         time.note("all faults end");
         for (SimulatedPeer peer : peers) {
             peer.network.heal();
@@ -160,7 +160,7 @@ final class SimulatedWorld {
     }
 
     /** Returns the promises that were broken so far. Call it after {@link #settle}. */
-    List<String> brokenPromises() {
+    public List<String> brokenPromises() {
         List<String> broken = new ArrayList<>();
         peers.forEach(peer -> peer.faults.forEach(fault -> broken.add(peer.name + " " + fault)));
         node.rooms().forEach(room -> broken.addAll(new PromiseJudge(room, peers).judge()));

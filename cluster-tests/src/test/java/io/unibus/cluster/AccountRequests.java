@@ -5,8 +5,8 @@ import io.nats.client.JetStreamApiException;
 import java.io.IOException;
 
 /** Asks the server of a node with {@code enforce} and TLS, whose peers make it reload its permissions at any time. */
-final class AccountRequests {
-    interface Request<T> {
+public final class AccountRequests {
+    public interface Request<T> {
         T send(Connection account) throws IOException, JetStreamApiException, InterruptedException;
     }
 
@@ -17,7 +17,7 @@ final class AccountRequests {
      *
      * @throws SetbackException also if a reload has refused the login, which it can do just after that has succeeded
      */
-    static <T> T send(Cluster cluster, ClusterNode node, String account, Request<T> request) {
+    public static <T> T send(Cluster cluster, ClusterNode node, String account, Request<T> request) {
         Connection connection = logIn(cluster, node, account);
         try {
             return request.send(connection);

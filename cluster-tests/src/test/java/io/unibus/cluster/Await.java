@@ -9,19 +9,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Waits for conditions that other processes bring about. Looks at them again and again, until a limit. */
-final class Await {
+public final class Await {
     private static final long STEP_MILLIS = 5;
 
     private Await() {}
 
     /** Waits until a condition holds, and returns how long that took. */
-    static Duration until(String what, Duration limit, BooleanSupplier condition) {
+    public static Duration until(String what, Duration limit, BooleanSupplier condition) {
         long begin = System.nanoTime();
         value(what, limit, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
         return Duration.ofNanos(System.nanoTime() - begin);
     }
 
-    static <T> T value(String what, Duration limit, Supplier<Optional<T>> source) {
+    public static <T> T value(String what, Duration limit, Supplier<Optional<T>> source) {
         List<T> found = new ArrayList<>();
         Polling.everyMillis(STEP_MILLIS)
                 .await(what, limit, () -> source.get().map(found::add).isPresent());
@@ -29,7 +29,7 @@ final class Await {
     }
 
     /** Sleeps for a time, such as one chosen at random. To wait for a condition, use {@link #until}. */
-    static void pause(Duration time) {
+    public static void pause(Duration time) {
         try {
             Thread.sleep(time.toMillis());
         } catch (InterruptedException e) {

@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** A bucket of the cluster as {@code /status} of a node shows it. */
-record BucketStatus(String name, Optional<String> leader, boolean quorum, boolean replicating, List<Replica> replicas) {
-    record Replica(String name, boolean offline, boolean current, long lag) {}
+public record BucketStatus(
+        String name, Optional<String> leader, boolean quorum, boolean replicating, List<Replica> replicas) {
+    public record Replica(String name, boolean offline, boolean current, long lag) {}
 
     /** Returns the buckets as that node sees them; an empty list when it shows none. */
-    static List<BucketStatus> of(ClusterNode node) {
+    public static List<BucketStatus> of(ClusterNode node) {
         return node.status()
                 .flatMap(status -> status.object("cluster"))
                 .map(cluster -> cluster.objects("buckets").stream()

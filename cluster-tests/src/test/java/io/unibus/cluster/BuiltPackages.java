@@ -8,16 +8,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /** The packages of this build. A test that asks for a missing one is skipped: only {@code -Ppackages} builds them. */
-final class BuiltPackages {
+public final class BuiltPackages {
     private static final Path DIRECTORY = Unibus.root().resolve("packaging/target");
 
     private BuiltPackages() {}
 
-    static Path debianPackage() throws IOException {
+    public static Path debianPackage() throws IOException {
         return current(".deb");
     }
 
-    static Path tarball() throws IOException {
+    public static Path tarball() throws IOException {
         return current(".tar.gz");
     }
 

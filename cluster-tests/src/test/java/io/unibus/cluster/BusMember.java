@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * A plain jnats client of the bus that logs in with the NKey of an identity. It reconnects for ever, every 50 ms, unless
  * {@link #withDefaults} made it. The factory methods begin a login and do not wait for its end.
  */
-final class BusMember implements AutoCloseable {
+public final class BusMember implements AutoCloseable {
     private final AtomicInteger losses = new AtomicInteger();
     private final AtomicLong firstLoss = new AtomicLong();
     private volatile boolean letIn;
@@ -44,32 +44,32 @@ final class BusMember implements AutoCloseable {
     private BusMember() {}
 
     /** Begins to log in to one server. */
-    static BusMember of(String url, Identity identity) {
+    public static BusMember of(String url, Identity identity) {
         return begin(persistent(optionsOf(url, identity)));
     }
 
     /** Begins to log in to one server under a connection name. */
-    static BusMember named(String url, Identity identity, String name) {
+    public static BusMember named(String url, Identity identity, String name) {
         return begin(persistent(optionsOf(url, identity).connectionName(name)));
     }
 
     /** Begins to log in to one of several servers, with the defaults of jnats for when and how often it tries. */
-    static BusMember withDefaults(List<String> urls, Identity identity) {
+    public static BusMember withDefaults(List<String> urls, Identity identity) {
         return begin(optionsOf(String.join(",", urls), identity));
     }
 
     /** Begins to log in to the first of several servers. */
-    static BusMember inOrder(List<String> urls, Identity identity) {
+    public static BusMember inOrder(List<String> urls, Identity identity) {
         return begin(persistent(optionsOf(String.join(",", urls), identity).noRandomize()));
     }
 
     /** Begins to log in to one server over TLS. */
-    static BusMember of(String url, Identity identity, SSLContext trust) {
+    public static BusMember of(String url, Identity identity, SSLContext trust) {
         return begin(persistent(optionsOf(url, identity).sslContext(trust)));
     }
 
     /** Begins to log in to a node with TLS, for only these rooms. It never moves to another node. */
-    static BusMember pinnedTo(ClusterNode node, Identity identity, List<RoomId> rooms) {
+    public static BusMember pinnedTo(ClusterNode node, Identity identity, List<RoomId> rooms) {
         return begin(persistent(optionsOf("tls://" + node.nats(), identity))
                 .sslContext(node.trust().orElseThrow())
                 .token(GrantRequest.loginToken(rooms).toCharArray())
@@ -84,12 +84,12 @@ final class BusMember implements AutoCloseable {
     }
 
     /** Begins to log in to one server as somebody else, with a signature of its own. */
-    static BusMember pretending(String url, Endpoint claimed, Identity signer) {
+    public static BusMember pretending(String url, Endpoint claimed, Identity signer) {
         return begin(persistent(Options.builder().server(url).authHandler(loginOf(claimed, signer))));
     }
 
     /** Begins to log in to one server as nobody. */
-    static BusMember withoutIdentity(String url) {
+    public static BusMember withoutIdentity(String url) {
         return begin(persistent(Options.builder().server(url)));
     }
 
@@ -140,12 +140,12 @@ final class BusMember implements AutoCloseable {
         };
     }
 
-    boolean isConnected() {
+    public boolean isConnected() {
         return status().filter(Connection.Status.CONNECTED::equals).isPresent();
     }
 
     /** Returns whether it has given up for good. */
-    boolean isClosed() {
+    public boolean isClosed() {
         return status().filter(Connection.Status.CLOSED::equals).isPresent();
     }
 
@@ -154,16 +154,16 @@ final class BusMember implements AutoCloseable {
     }
 
     /** Returns how often it has lost its connection. */
-    int losses() {
+    public int losses() {
         return losses.get();
     }
 
     /** Returns when it was disconnected for the first time, by the clock of this process. */
-    long firstLoss() {
+    public long firstLoss() {
         return firstLoss.get();
     }
 
-    void publish(String subject, String text) {
+    public void publish(String subject, String text) {
         connected().publish(subject, text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -171,7 +171,7 @@ final class BusMember implements AutoCloseable {
      * Publishes a text with the text itself as the message's id, so that a history stores it only once, and with a
      * subject for the answer. The caller does not learn whether it was sent, and has to repeat it.
      */
-    void publishOnce(String subject, @Nullable String reply, String text) {
+    public void publishOnce(String subject, @Nullable String reply, String text) {
         Headers headers = new Headers();
         headers.put("Nats-Msg-Id", text);
         try {
@@ -184,19 +184,19 @@ final class BusMember implements AutoCloseable {
     /**
      * Passes the text of each message on a subject to a listener. Returns when the server knows of the subscription.
      */
-    void subscribe(String subject, Consumer<String> listener) {
+    public void subscribe(String subject, Consumer<String> listener) {
         listen(subject, bytes -> listener.accept(new String(bytes, StandardCharsets.UTF_8)));
     }
 
     /**
      * Passes the bytes of each message on a subject to a listener. Returns when the server knows of the subscription.
      */
-    void listen(String subject, Consumer<byte[]> listener) {
+    public void listen(String subject, Consumer<byte[]> listener) {
         onMessage(subject, message -> listener.accept(message.getData()));
     }
 
     /** Passes each message on a subject to a listener, with its headers. Returns when the server knows of the subscription. */
-    void onMessage(String subject, Consumer<Message> listener) {
+    public void onMessage(String subject, Consumer<Message> listener) {
         Connection present = connected();
         present.createDispatcher(listener::accept).subscribe(subject);
         try {
@@ -210,7 +210,7 @@ final class BusMember implements AutoCloseable {
     }
 
     /** Waits until what it publishes on a subject comes back to it. A late echo counts too, so that attempts can be short. */
-    void awaitEcho(String subject, Duration limit) {
+    public void awaitEcho(String subject, Duration limit) {
         CountDownLatch heard = new CountDownLatch(1);
         Dispatcher dispatcher = connected().createDispatcher();
         try {
@@ -225,7 +225,7 @@ final class BusMember implements AutoCloseable {
     }
 
     /** Returns whether what it publishes to its own inbox comes back to it. */
-    boolean hearsOwnInbox(Identity identity) {
+    public boolean hearsOwnInbox(Identity identity) {
         String subject = "_INBOX." + identity.endpoint().nkey() + ".echo";
         try {
             Subscription subscription = connected().subscribe(subject);
@@ -246,7 +246,7 @@ final class BusMember implements AutoCloseable {
     }
 
     /** Waits until it hears what a client of the library publishes in an unencrypted room. */
-    void awaitHearing(BusRoom speaker, String subject) {
+    public void awaitHearing(BusRoom speaker, String subject) {
         AtomicBoolean isHeard = new AtomicBoolean();
         listen(subject, bytes -> isHeard.set(true));
         Await.until("a message of the library's client", HangLimit.DURATION, () -> {

@@ -22,7 +22,7 @@ import javax.net.ssl.TrustManagerFactory;
  * it writes each file beside the old one and renames it, the certificate first. The keytool of the JDK makes the keys.
  * Used by one thread.
  */
-final class CertificateIssuer {
+public final class CertificateIssuer {
     private static final char[] PASSWORD = "changeit".toCharArray();
     private static final String AUTHORITY = "authority";
     private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
@@ -37,7 +37,7 @@ final class CertificateIssuer {
     }
 
     /** Creates an authority that keeps its files in a new directory. */
-    static CertificateIssuer in(Path directory) throws IOException {
+    public static CertificateIssuer in(Path directory) throws IOException {
         Files.createDirectory(directory);
         makeKeys(directory, AUTHORITY, "-ext", "bc:c");
         try {
@@ -54,17 +54,17 @@ final class CertificateIssuer {
     }
 
     /** Returns the file for {@code --ca}. */
-    Path authority() {
+    public Path authority() {
         return directory.resolve("authority.pem");
     }
 
     /** Returns the file for {@code --tls-cert}. */
-    Path certificate() {
+    public Path certificate() {
         return directory.resolve("fullchain.pem");
     }
 
     /** Returns the file for {@code --tls-key}. */
-    Path key() {
+    public Path key() {
         return directory.resolve("privkey.pem");
     }
 
@@ -74,7 +74,7 @@ final class CertificateIssuer {
      * @param hosts the IPv4 addresses and names that the certificate is for
      * @param between runs after the certificate was replaced, and before the key is
      */
-    BigInteger renew(List<String> hosts, Runnable between) throws IOException {
+    public BigInteger renew(List<String> hosts, Runnable between) throws IOException {
         issued++;
         String name = "node-" + issued;
         String names = hosts.stream()
@@ -100,7 +100,7 @@ final class CertificateIssuer {
     /**
      * Returns a new context for clients who trust this authority. It has no TLS sessions that a client could resume.
      */
-    SSLContext trust() {
+    public SSLContext trust() {
         try {
             TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             managers.init(trusted);

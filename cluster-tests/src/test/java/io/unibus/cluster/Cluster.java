@@ -29,9 +29,9 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 
 /** Several nodes that form one cluster. {@link Scenario#aCluster} makes it; the scenario also ends its nodes. */
-final class Cluster {
+public final class Cluster {
     /** The time after a fault within which all nodes must serve again. */
-    static final Duration RECOVERY_LIMIT = TierLimit.ofSeconds(60);
+    public static final Duration RECOVERY_LIMIT = TierLimit.ofSeconds(60);
 
     private static final Duration REPLICAS_LIMIT = TierLimit.ofSeconds(90);
     private static final String AUTHORITY = "cluster-ca.pem";
@@ -51,7 +51,7 @@ final class Cluster {
     }
 
     /** Collects the options of a cluster. */
-    static final class Builder {
+    public static final class Builder {
         private final Scenario scenario;
         private final Map<String, String> options = new LinkedHashMap<>();
         private final Map<String, String> environment = new LinkedHashMap<>();
@@ -64,53 +64,53 @@ final class Cluster {
             this.scenario = scenario;
         }
 
-        Builder withNodes(int count) {
+        public Builder withNodes(int count) {
             size = count;
             return this;
         }
 
         /** Lets the test cut the paths between the nodes. Skips the test where that cannot be done. */
-        Builder withPartitions() {
+        public Builder withPartitions() {
             partitions = true;
             return this;
         }
 
         /** Puts all nodes on free ports of 127.0.0.1. That excludes partitions and {@link Cluster#nodeAt}. */
-        Builder onOneAddress() {
+        public Builder onOneAddress() {
             oneAddress = true;
             return this;
         }
 
         /** Lets operations on the store outlast a busy machine. {@link Judge#REVOCATION_BOUND} then does not hold. */
-        Builder withLongOpTimeout() {
+        public Builder withLongOpTimeout() {
             return with("--op-timeout", Unibus.LONG_OP_TIMEOUT);
         }
 
         /** Sets {@code --bus-auth enforce} and {@code --tls auto}, as {@code unibus init} does. */
-        Builder secured() {
+        public Builder secured() {
             secured = true;
             return this;
         }
 
         /** Makes the nodes check their disks again and again, so that checks run during faults. */
-        Builder withQuickChecks() {
+        public Builder withQuickChecks() {
             return environment("UNIBUS_JAVA_OPTS", Unibus.QUICK_CHECKS);
         }
 
         /** Sets an option of every node. */
-        Builder with(String flag, String value) {
+        public Builder with(String flag, String value) {
             options.put(flag, value);
             return this;
         }
 
         /** Sets an environment variable of every node. */
-        Builder environment(String variable, String value) {
+        public Builder environment(String variable, String value) {
             environment.put(variable, value);
             return this;
         }
 
         /** Returns a cluster on whose hosts nothing runs yet. */
-        Cluster prepare() {
+        public Cluster prepare() {
             ClusterNetwork network = network();
             String routes = String.join(
                     ",",
@@ -161,7 +161,7 @@ final class Cluster {
         }
 
         /** Starts the nodes of a new cluster, and does not wait until they are ready. */
-        Cluster start() {
+        public Cluster start() {
             Cluster cluster = prepare();
             cluster.start();
             return cluster;
@@ -169,23 +169,23 @@ final class Cluster {
     }
 
     /** Creates a new secret for the nodes of a cluster, and returns its file. */
-    static Path makeKey(Scenario scenario, String name) {
+    public static Path makeKey(Scenario scenario, String name) {
         Path file = scenario.directory(name);
         Unibus.runInProcess("cluster-key", file.toString());
         return file;
     }
 
     /** Starts the nodes that do not run, and does not wait until they are ready. */
-    void start() {
+    public void start() {
         nodes.stream().filter(node -> !node.isRunning()).forEach(ClusterNode::start);
     }
 
     /** Returns a node by its number; the first is 1. */
-    ClusterNode node(int number) {
+    public ClusterNode node(int number) {
         return nodes.get(number - 1);
     }
 
-    List<ClusterNode> nodes() {
+    public List<ClusterNode> nodes() {
         return nodes;
     }
 
@@ -200,12 +200,12 @@ final class Cluster {
     }
 
     /** Returns the file with the secret that the nodes share. */
-    Path key() {
+    public Path key() {
         return key;
     }
 
     /** Returns the file with the CA certificate of a {@linkplain Builder#secured secured} cluster. */
-    Path authority() {
+    public Path authority() {
         return scenario.directory(AUTHORITY);
     }
 
@@ -214,24 +214,24 @@ final class Cluster {
     }
 
     /** Returns the node on the host of an address. */
-    ClusterNode nodeAt(URI address) {
+    public ClusterNode nodeAt(URI address) {
         return nodes().stream()
                 .filter(node -> node.url().getHost().equals(address.getHost()))
                 .findFirst()
                 .orElseThrow();
     }
 
-    int size() {
+    public int size() {
         return nodes.size();
     }
 
     /** Returns how many nodes are a majority. */
-    int quorum() {
+    public int quorum() {
         return size() / 2 + 1;
     }
 
     /** Waits until all nodes name the same leader of a bucket, and returns its node. */
-    ClusterNode awaitLeader(Bucket bucket) {
+    public ClusterNode awaitLeader(Bucket bucket) {
         return Await.value("one leader of " + bucket.bucketName() + " on all nodes", RECOVERY_LIMIT, () -> {
             Await.pause(POLL);
             List<String> leaders = nodes.stream()
@@ -245,26 +245,26 @@ final class Cluster {
         });
     }
 
-    ClusterNode anyNode(Random random) {
+    public ClusterNode anyNode(Random random) {
         return nodes.get(random.nextInt(nodes.size()));
     }
 
-    List<ClusterNode> others(ClusterNode node) {
+    public List<ClusterNode> others(ClusterNode node) {
         return nodes.stream().filter(other -> other != node).toList();
     }
 
-    List<URI> urls() {
+    public List<URI> urls() {
         return nodes.stream().map(ClusterNode::url).toList();
     }
 
     /** Waits until every node has announced that it is ready since its last start. */
-    Cluster awaitReady() {
+    public Cluster awaitReady() {
         nodes.forEach(ClusterNode::awaitReady);
         return this;
     }
 
     /** Waits until all nodes say at the same time that they are ready, and returns how long that took. */
-    Duration awaitRecovered() {
+    public Duration awaitRecovered() {
         return Await.until("all nodes to be ready again", RECOVERY_LIMIT, () -> {
             Await.pause(POLL); // each question makes the node write
             return nodes.stream().allMatch(ClusterNode::isReady);
@@ -275,7 +275,7 @@ final class Cluster {
      * Waits until each of the five buckets was seen with so many replicas, all current, and returns how long that took.
      * Each bucket may be seen so at another moment: under load a replica is a little behind now and then.
      */
-    Duration awaitReplicas(int count) {
+    public Duration awaitReplicas(int count) {
         Set<String> whole = new TreeSet<>();
         return Await.until("all buckets to have " + count + " current replicas", REPLICAS_LIMIT, () -> {
             Await.pause(POLL);
@@ -288,11 +288,11 @@ final class Cluster {
     }
 
     /** Waits until the other nodes have current replicas of all buckets and histories, so that they can do without a node. */
-    void awaitSafeToStop(ClusterNode node) {
+    public void awaitSafeToStop(ClusterNode node) {
         awaitSafeToStop(node, node);
     }
 
-    void awaitSafeToStop(ClusterNode node, ClusterNode asked) {
+    public void awaitSafeToStop(ClusterNode node, ClusterNode asked) {
         Retries.value("the others to be able to do without " + node, () -> {
             Http.Answer answer = asked.getAsOperator("/nodes/" + node.name() + "/safe-to-stop");
             if (answer.status() != 200 || !answer.json().strings("reasons").isEmpty()) {
@@ -303,12 +303,12 @@ final class Cluster {
     }
 
     /** Returns the network, for faults of single paths. */
-    ClusterNetwork network() {
+    public ClusterNetwork network() {
         return network;
     }
 
     /** Drops all packets between a node and the others. */
-    void isolate(int number) {
+    public void isolate(int number) {
         nodes.stream().map(ClusterNode::number).filter(other -> other != number).forEach(other -> {
             network.cut(number, other);
             network.cut(other, number);
@@ -316,7 +316,7 @@ final class Cluster {
     }
 
     /** Drops all packets between some nodes and the others. */
-    void split(List<ClusterNode> side) {
+    public void split(List<ClusterNode> side) {
         for (ClusterNode one : side) {
             nodes.stream().filter(other -> !side.contains(other)).forEach(other -> {
                 network.cut(one.number(), other.number());
@@ -326,7 +326,7 @@ final class Cluster {
     }
 
     /** Drops all packets from a node to the others, but not those to it. */
-    void mute(int number) {
+    public void mute(int number) {
         nodes.stream()
                 .map(ClusterNode::number)
                 .filter(other -> other != number)
@@ -334,21 +334,21 @@ final class Cluster {
     }
 
     /** Delays the packets from and to a node, and loses some. */
-    void congest(int number) {
+    public void congest(int number) {
         network.congest(number);
     }
 
     /** Makes each round trip between two nodes take 600 ms, without a loss, until {@link #heal}. */
-    void slowAll() {
+    public void slowAll() {
         network.slowAll();
     }
 
     /** Lets packets pass on all paths again. */
-    void heal() {
+    public void heal() {
         network.heal();
     }
 
-    void stop() {
+    public void stop() {
         List<ClusterNode> running =
                 nodes.stream().filter(ClusterNode::isRunning).toList();
         running.forEach(node -> node.process().terminate());
@@ -356,7 +356,7 @@ final class Cluster {
     }
 
     /** Stops the nodes, starts them without their data, and imports a snapshot. */
-    void restoreOnEmptyDisks(String snapshot) {
+    public void restoreOnEmptyDisks(String snapshot) {
         Timeline.print("restoring a backup on empty disks");
         stop();
         nodes.forEach(ClusterNode::wipeData);
@@ -365,7 +365,7 @@ final class Cluster {
     }
 
     /** Adds an admin through the first node that runs, with the command that an operator uses on its host. */
-    void addAdmin(Endpoint endpoint) {
+    public void addAdmin(Endpoint endpoint) {
         ClusterNode node =
                 nodes.stream().filter(ClusterNode::isRunning).findFirst().orElseThrow();
         String handle = "--handle=admin-" + endpoint.nkey().substring(50);
@@ -378,7 +378,7 @@ final class Cluster {
     }
 
     /** Adds users who are no admins, and waits until all nodes serve them. */
-    void addMembers(Identity admin, List<Identity> members) {
+    public void addMembers(Identity admin, List<Identity> members) {
         awaitKnown(admin);
         ControlPlaneClient client = node(1).client(admin);
         for (Identity member : members) {
@@ -392,12 +392,12 @@ final class Cluster {
     }
 
     /** Waits until all nodes serve a user. */
-    void awaitKnown(Identity user) {
+    public void awaitKnown(Identity user) {
         nodes.forEach(node -> Await.until("a new user to be known at " + node, RECOVERY_LIMIT, () -> node.knows(user)));
     }
 
     /** Runs an operator's command with the data directory of a node, requires its success, and returns its output. */
-    String operate(ClusterNode node, String... arguments) {
+    public String operate(ClusterNode node, String... arguments) {
         List<String> command = new ArrayList<>(List.of(arguments));
         command.add("--data-dir=" + node.dataDirectory());
         Unibus.Result result = on(node, command.toArray(String[]::new));
@@ -408,7 +408,7 @@ final class Cluster {
     }
 
     /** Runs {@code bin/unibus} on the host of that node. */
-    Unibus.Result on(ClusterNode node, String... arguments) {
+    public Unibus.Result on(ClusterNode node, String... arguments) {
         ProcessBuilder builder = scenario.unibus().builder(List.of(arguments));
         builder.command().addAll(0, node.here());
         builder.environment().put("UNIBUS_JAR", node.jar().toString());

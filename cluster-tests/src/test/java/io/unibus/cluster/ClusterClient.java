@@ -22,7 +22,7 @@ import javax.net.ssl.SSLContext;
  * asks the next one, for a limited time. It does not repeat a write whose outcome is unknown. The history gets every
  * request with its answer. Used by one thread.
  */
-final class ClusterClient {
+public final class ClusterClient {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
     /** More than twice the time limit of an operation on the store. */
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(6);
@@ -41,7 +41,7 @@ final class ClusterClient {
      * @param first number of the node that is asked as long as it answers
      * @param timeout how long a request is repeated
      */
-    ClusterClient(List<URI> nodes, Identity identity, int first, Duration timeout, History history) {
+    public ClusterClient(List<URI> nodes, Identity identity, int first, Duration timeout, History history) {
         this(impatient(nodes, Optional.empty(), identity), identity, first, timeout, history, 1);
     }
 
@@ -66,13 +66,13 @@ final class ClusterClient {
     }
 
     /** Returns a client that asks only this node, and repeats nothing. */
-    static ClusterClient ofOne(ClusterNode node, Identity identity, History history) {
+    public static ClusterClient ofOne(ClusterNode node, Identity identity, History history) {
         List<ControlPlaneClient> one = impatient(List.of(node.url()), node.trust(), identity);
         return new ClusterClient(one, identity, 1, Duration.ZERO, history, node.number());
     }
 
     /** Returns a client like {@link #ofOne} that waits for each answer, for a cluster without faults. */
-    static ClusterClient patientWithOne(ClusterNode node, Identity identity, History history) {
+    public static ClusterClient patientWithOne(ClusterNode node, Identity identity, History history) {
         return new ClusterClient(
                 List.of(node.patientClient(identity)), identity, 1, Duration.ZERO, history, node.number());
     }
@@ -99,7 +99,7 @@ final class ClusterClient {
      * @throws UnreachableException when no node could be reached, and nothing was written
      * @throws OutcomeUnknownException when it may or may not have happened
      */
-    <T> T ask(String name, Object about, Function<ControlPlaneClient, T> request) {
+    public <T> T ask(String name, Object about, Function<ControlPlaneClient, T> request) {
         long begin = System.nanoTime();
         boolean failed = false;
         while (true) {
@@ -128,7 +128,7 @@ final class ClusterClient {
     }
 
     /** Asks the current node once. */
-    <T> T askOnce(String name, Object about, Function<ControlPlaneClient, T> request) {
+    public <T> T askOnce(String name, Object about, Function<ControlPlaneClient, T> request) {
         return askOnce(current + offset, name, about, request);
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The network of one cluster: the addresses of its nodes, which are numbered from 1, and the faults of the paths
  * between them.
  */
-interface ClusterNetwork {
+public interface ClusterNetwork {
     int HTTP_PORT = 8420;
     int ADMIN_PORT = 9420;
     int NATS_PORT = 4222;

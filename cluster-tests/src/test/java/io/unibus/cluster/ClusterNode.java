@@ -23,8 +23,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** One host of a {@link Cluster}, on which a node runs, dies and is started again. One thread at a time changes it. */
-final class ClusterNode {
-    static final Duration START_LIMIT = Duration.ofSeconds(130);
+public final class ClusterNode {
+    public static final Duration START_LIMIT = Duration.ofSeconds(130);
 
     private final Scenario scenario;
     private final ClusterNetwork network;
@@ -61,22 +61,22 @@ final class ClusterNode {
     }
 
     /** Returns what its clients trust; empty without TLS. */
-    Optional<SSLContext> trust() {
+    public Optional<SSLContext> trust() {
         return trust;
     }
 
     /** Returns a client that asks only this node. */
-    ControlPlaneClient client(Identity identity) {
+    public ControlPlaneClient client(Identity identity) {
         return ControlPlaneClient.of(url(), identity, trust);
     }
 
     /** Returns a client that asks only this node, and waits for each answer until the {@link HangLimit}. */
-    ControlPlaneClient patientClient(Identity identity) {
+    public ControlPlaneClient patientClient(Identity identity) {
         return ImpatientClients.of(url(), identity, trust, HangLimit.DURATION, HangLimit.DURATION);
     }
 
     /** Returns whether the node serves a user now. */
-    boolean knows(Identity identity) {
+    public boolean knows(Identity identity) {
         try {
             client(identity).roomsOf(identity.endpoint());
             return true;
@@ -86,7 +86,7 @@ final class ClusterNode {
     }
 
     /** Sets the jar of this host: for its commands at once, and for its node from the next start on. */
-    ClusterNode install(Path installed) {
+    public ClusterNode install(Path installed) {
         jar = installed;
         return this;
     }
@@ -95,16 +95,16 @@ final class ClusterNode {
         return jar;
     }
 
-    int number() {
+    public int number() {
         return number;
     }
 
-    String name() {
+    public String name() {
         return "node" + number;
     }
 
     /** Returns the URL of its HTTP, which stays the same when the node is started again. */
-    URI url() {
+    public URI url() {
         URI plain = network.url(number);
         return trust.isPresent() ? URI.create("https://" + plain.getAuthority()) : plain;
     }
@@ -120,34 +120,34 @@ final class ClusterNode {
      * Returns the address at which the test reaches its nats-server, which stays the same when the node is started
      * again.
      */
-    String nats() {
+    public String nats() {
         return network.nats(number);
     }
 
-    Path dataDirectory() {
+    public Path dataDirectory() {
         return scenario.directory(name());
     }
 
     /** Sets an option from the next start on. */
-    ClusterNode option(String flag, String value) {
+    public ClusterNode option(String flag, String value) {
         options.put(flag, value);
         return this;
     }
 
     /** Removes an option from the next start on. */
-    ClusterNode withoutOption(String flag) {
+    public ClusterNode withoutOption(String flag) {
         options.remove(flag);
         return this;
     }
 
     /** Sets an environment variable from the next start on. */
-    ClusterNode environment(String variable, String value) {
+    public ClusterNode environment(String variable, String value) {
         environment.put(variable, value);
         return this;
     }
 
     /** Runs the node through a command, such as a shell that becomes it, from the next start on. */
-    ClusterNode through(List<String> command) {
+    public ClusterNode through(List<String> command) {
         shell = List.copyOf(command);
         return this;
     }
@@ -158,7 +158,7 @@ final class ClusterNode {
     }
 
     /** Starts the node, and does not wait until it is ready. */
-    ClusterNode start() {
+    public ClusterNode start() {
         assertThat(isRunning()).as("%s is running", name()).isFalse();
         NodeProcess.Builder builder = new NodeProcess.Builder(scenario)
                 .in(dataDirectory())
@@ -175,31 +175,31 @@ final class ClusterNode {
         return this;
     }
 
-    NodeProcess.Ready awaitReady() {
+    public NodeProcess.Ready awaitReady() {
         return process().awaitReady(START_LIMIT);
     }
 
-    NodeProcess process() {
+    public NodeProcess process() {
         return Optional.ofNullable(process).orElseThrow(() -> new AssertionError(name() + " was not started"));
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         NodeProcess current = process;
         return current != null && current.isAlive();
     }
 
     /** Returns whether the node says that it is ready now. */
-    boolean isReady() {
+    public boolean isReady() {
         return Http.isReady(trust.isPresent() ? hostUrl() : url());
     }
 
     /** Sends a request with the node's token, as a command on its host does. */
-    Http.Answer getAsOperator(String path) {
+    public Http.Answer getAsOperator(String path) {
         return Http.getAsOperator(hostUrl(), dataDirectory(), path);
     }
 
     /** Returns its {@code /status}; empty if it gives none. */
-    Optional<JsonObject> status() {
+    public Optional<JsonObject> status() {
         return Optional.of(getAsOperator("/status"))
                 .filter(answer -> answer.status() == 200)
                 .map(Http.Answer::json)
@@ -208,14 +208,14 @@ final class ClusterNode {
     }
 
     /** Returns what the node has written to standard error since its first start. */
-    String log() {
+    public String log() {
         StringBuilder log = new StringBuilder();
         lives.forEach(life -> log.append(life.log()));
         return log.toString();
     }
 
     /** Kills the Java process with SIGKILL, after which its nats-server is told to end. */
-    void killJvm() {
+    public void killJvm() {
         process().killJvm();
     }
 
@@ -228,26 +228,26 @@ final class ClusterNode {
      * Kills both processes with SIGKILL in the same moment, nats-server first, so that it does not hand its leaderships
      * over.
      */
-    void killHost() {
+    public void killHost() {
         process().child().kill();
         process().killJvm();
     }
 
     /** Limits its link to the other nodes to so many Mbit/s, until {@link Cluster#heal}. */
-    void throttle(int megabits) {
+    public void throttle(int megabits) {
         network.throttle(number, megabits);
     }
 
-    void pauseJvm() {
+    public void pauseJvm() {
         pause(jvm());
     }
 
-    void pauseChild() {
+    public void pauseChild() {
         pause(process().child());
     }
 
     /** Pauses both processes, as when a virtual machine is paused. */
-    void pauseHost() {
+    public void pauseHost() {
         Proc child = process().child();
         pause(jvm());
         pause(child);
@@ -263,23 +263,23 @@ final class ClusterNode {
     }
 
     /** Continues the processes that were paused, unless they have been killed since. */
-    void resume() {
+    public void resume() {
         paused.stream().filter(Proc::isRunning).forEach(Proc::resume);
         paused.clear();
     }
 
     /** Asks the node to end, requires that it does so in order, and returns how long that took. */
-    Duration stop() {
+    public Duration stop() {
         return process().stop();
     }
 
     /** Starts the node again on the data that it has, and waits until it is ready. */
-    NodeProcess.Ready restart() {
+    public NodeProcess.Ready restart() {
         return start().awaitReady();
     }
 
     /** Deletes the data, as when the host has lost its disk. The next start is on an empty directory. */
-    void wipeData() {
+    public void wipeData() {
         awaitEnd();
         if (Files.exists(dataDirectory())) {
             Scenario.delete(dataDirectory());
@@ -287,13 +287,13 @@ final class ClusterNode {
     }
 
     /** Copies what its disk holds now, for {@link #restoreData}. */
-    void copyData() {
+    public void copyData() {
         awaitEnd();
         Command.run(List.of("cp", "-a", dataDirectory().toString(), copy().toString()));
     }
 
     /** Replaces the data by the copy that {@link #copyData} made. */
-    void restoreData() {
+    public void restoreData() {
         wipeData();
         Command.run(List.of("mv", copy().toString(), dataDirectory().toString()));
     }

@@ -5,11 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Runs short commands of the host, such as mount(8) and ip(8). */
-final class Command {
+public final class Command {
     private Command() {}
 
     /** Runs a command to its end, and returns what it complained of; an empty text when it was successful. */
-    static String problemOf(List<String> command) {
+    public static String problemOf(List<String> command) {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -24,7 +24,7 @@ final class Command {
     }
 
     /** Runs a command to its end, and fails when the command does. */
-    static void run(List<String> command) {
+    public static void run(List<String> command) {
         String problem = problemOf(command);
         if (!problem.isEmpty()) {
             throw new AssertionError(String.join(" ", command) + ": " + problem);

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Logs in to an account of the nodes, with the key that HKDF-SHA256 (RFC 5869) derives from the cluster key. */
-final class ControlLogin implements AuthHandler {
+public final class ControlLogin implements AuthHandler {
     private static final String LABEL = "unibus nkey user ";
 
     private static final Duration RECONNECT_WAIT = Duration.ofMillis(20);
@@ -37,16 +37,16 @@ final class ControlLogin implements AuthHandler {
      * Connects to the account that holds the control plane. The connection reconnects by itself, like that of a node;
      * the caller closes it.
      */
-    static Connection to(String address, Path clusterKey) {
+    public static Connection to(String address, Path clusterKey) {
         return to(address, clusterKey, "CONTROL");
     }
 
     /** Connects to the account that holds the histories of rooms, in the same way. */
-    static Connection toHistory(String address, Path clusterKey) {
+    public static Connection toHistory(String address, Path clusterKey) {
         return to(address, clusterKey, "HISTORY");
     }
 
-    static Connection overTls(String address, Path clusterKey, SSLContext trust, String account) {
+    public static Connection overTls(String address, Path clusterKey, SSLContext trust, String account) {
         return to(
                 Options.builder().server("tls://" + address).sslContext(trust).connectionTimeout(TLS_LOGIN_LIMIT),
                 address,
@@ -55,7 +55,7 @@ final class ControlLogin implements AuthHandler {
     }
 
     /** Connects to the system account, in which each server reports on itself. */
-    static Connection toSystem(String address, Path clusterKey) {
+    public static Connection toSystem(String address, Path clusterKey) {
         return to(address, clusterKey, "SYS");
     }
 

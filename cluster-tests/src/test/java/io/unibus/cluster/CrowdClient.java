@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** One of many clients who change the same rooms as fast as they can. Used by one thread. */
-final class CrowdClient implements Runnable {
+public final class CrowdClient implements Runnable {
     private static final int SUBJECTS = 60;
 
     /** The refusals that a client must expect when others change the same rooms. Any other refusal is a failure. */
@@ -54,11 +54,11 @@ final class CrowdClient implements Runnable {
      * @param pace the time between two acts
      * @param mayFail whether nodes are allowed to be unavailable for longer than the client's timeout
      */
-    record Habits(int oneCreationIn, int activeRooms, Pace pace, boolean mayFail) {
-        static final Habits RESTLESS = new Habits(25, Integer.MAX_VALUE, Pace.fixed(Duration.ZERO), false);
+    public record Habits(int oneCreationIn, int activeRooms, Pace pace, boolean mayFail) {
+        public static final Habits RESTLESS = new Habits(25, Integer.MAX_VALUE, Pace.fixed(Duration.ZERO), false);
     }
 
-    CrowdClient(
+    public CrowdClient(
             ClusterClient client,
             List<Endpoint> everyone,
             Ledgers ledgers,

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** A process of {@code unibus dev} or of a worker, with the file that has all its output. The scenario ends it. */
-record DevRun(Process process, Path log) {
-    static DevRun start(Scenario scenario, ProcessBuilder command) throws IOException {
+public record DevRun(Process process, Path log) {
+    public static DevRun start(Scenario scenario, ProcessBuilder command) throws IOException {
         Path log = scenario.logs().resolve(scenario.nextName("dev") + ".log");
         Process process =
                 command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -20,7 +20,7 @@ record DevRun(Process process, Path log) {
     }
 
     /** Waits for the first line that contains a text, and returns it. */
-    String awaitLine(String text) {
+    public String awaitLine(String text) {
         Await.until(
                 text + " in " + log,
                 HangLimit.DURATION,
@@ -28,17 +28,17 @@ record DevRun(Process process, Path log) {
         return lineWith(text).orElseThrow(() -> new AssertionError("no line has '" + text + "':\n" + printed()));
     }
 
-    String awaitLink() {
+    public String awaitLink() {
         return awaitLine("/#");
     }
 
-    DevRun awaitExit(int code) {
+    public DevRun awaitExit(int code) {
         Await.until("the end of the command that writes " + log, HangLimit.DURATION, () -> !process.isAlive());
         assertThat(process.exitValue()).as("%s", printed()).isEqualTo(code);
         return this;
     }
 
-    void stop() {
+    public void stop() {
         process.destroy();
         awaitExit(0);
     }
@@ -47,7 +47,7 @@ record DevRun(Process process, Path log) {
         return printed().lines().filter(line -> line.contains(text)).findFirst();
     }
 
-    String printed() {
+    public String printed() {
         try {
             return Files.readString(log);
         } catch (IOException e) {

@@ -7,7 +7,7 @@ import java.net.URI;
 import java.util.List;
 
 /** A network whose nodes listen on the test's own host. Its paths cannot be cut. */
-abstract class DirectNetwork implements ClusterNetwork {
+public abstract class DirectNetwork implements ClusterNetwork {
     static boolean isFree(String address, int port) {
         try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(address))) {
             return socket.isBound();

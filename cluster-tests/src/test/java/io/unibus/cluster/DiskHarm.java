@@ -11,9 +11,9 @@ import java.util.Random;
  * @param isStopped whether the node is stopped for it
  * @param isOnLeader whether the node leads the stream or the Raft group until then
  */
-record DiskHarm(Part part, Way way, boolean isStopped, boolean isOnLeader) {
+public record DiskHarm(Part part, Way way, boolean isStopped, boolean isOnLeader) {
     /** The kind of data in the damaged file. */
-    enum Part {
+    public enum Part {
         BUCKET,
         HISTORY,
         SHARD,
@@ -22,13 +22,13 @@ record DiskHarm(Part part, Way way, boolean isStopped, boolean isOnLeader) {
         RAFT_LOG,
         RAFT_SNAPSHOT;
 
-        boolean isOfRaft() {
+        public boolean isOfRaft() {
             return this == RAFT_LOG || this == RAFT_SNAPSHOT;
         }
     }
 
     /** The kind of damage to the file. */
-    enum Way {
+    public enum Way {
         /** A bit flips in the second half of a record. */
         FLIP,
         /** A bit flips in the length, the sequence or the time of a record. */
@@ -38,12 +38,12 @@ record DiskHarm(Part part, Way way, boolean isStopped, boolean isOnLeader) {
     }
 
     /** Returns a harm that no traffic and no restart undoes, so that only a repair can. */
-    static DiskHarm lasting(Random random) {
+    public static DiskHarm lasting(Random random) {
         return new DiskHarm(Part.HISTORY, Way.FLIP, random.nextBoolean(), random.nextBoolean());
     }
 
     /** Returns a harm of each part, in a random order. */
-    static List<DiskHarm> ofEachPart(Random random) {
+    public static List<DiskHarm> ofEachPart(Random random) {
         List<Way> ways = List.of(Way.values());
         List<DiskHarm> harms = new ArrayList<>();
         for (Part part : Part.values()) {

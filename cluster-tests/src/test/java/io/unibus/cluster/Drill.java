@@ -11,31 +11,31 @@ import java.util.Map;
  * Follows a procedure of the manual on a {@link DrillSite}. The commands, their machines and the order of the steps come from the
  * page. A test names each step by its first words, and adds what the step asks for only in prose.
  */
-final class Drill {
+public final class Drill {
     private final DrillSite site;
     private final List<ManualStep> steps;
     private final Map<ManualStep, Runnable> actions = new HashMap<>();
     private final Map<String, String> replacements = new LinkedHashMap<>();
 
-    Drill(DrillSite site, String page, String heading) {
+    public Drill(DrillSite site, String page, String heading) {
         this.site = site;
         this.steps = ManualStep.below(page, heading);
     }
 
     /** Replaces a text in all commands, as an operator replaces a placeholder. */
-    Drill replacing(String text, String replacement) {
+    public Drill replacing(String text, String replacement) {
         replacements.put(text, replacement);
         return this;
     }
 
     /** Plans to type the commands of these steps. */
-    Drill once(String... openings) {
+    public Drill once(String... openings) {
         List.of(openings).forEach(opening -> actions.put(step(opening), () -> type(opening)));
         return this;
     }
 
     /** Plans to type the commands of these steps, and then to begin each again. */
-    Drill twice(String... openings) {
+    public Drill twice(String... openings) {
         for (String opening : openings) {
             actions.put(step(opening), () -> {
                 type(opening);
@@ -46,7 +46,7 @@ final class Drill {
     }
 
     /** Plans to type the commands of a step, if it has any, and then to act. */
-    Drill then(String opening, Runnable action) {
+    public Drill then(String opening, Runnable action) {
         ManualStep step = step(opening);
         actions.put(step, () -> {
             step.blocks().forEach(this::type);
@@ -56,13 +56,13 @@ final class Drill {
     }
 
     /** Plans to leave out a step, as another procedure demands. */
-    Drill without(String opening) {
+    public Drill without(String opening) {
         actions.put(step(opening), () -> {});
         return this;
     }
 
     /** Runs the plan in the order of the manual. Fails at once if the manual has a step that is not in the plan. */
-    void run() {
+    public void run() {
         assertThat(steps.stream().filter(step -> !actions.containsKey(step)).map(ManualStep::text))
                 .as("steps of the manual that this drill does not know")
                 .isEmpty();
@@ -73,7 +73,7 @@ final class Drill {
     }
 
     /** Types the commands of a step now, and requires their success. */
-    void type(String opening) {
+    public void type(String opening) {
         ManualStep step = step(opening);
         assertThat(step.blocks()).as("the commands of the step \"%s\"", opening).isNotEmpty();
         step.blocks().forEach(this::type);

@@ -19,8 +19,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The worker and the submitter of a drill, each a process on its own machine, and the account of their jobs, which count from 0. */
-final class DrillJobs implements AutoCloseable {
-    static final String QUEUE = "team.jobs";
+public final class DrillJobs implements AutoCloseable {
+    public static final String QUEUE = "team.jobs";
 
     private static final String SERVICE = "work";
     private static final int PROGRESS = 4;
@@ -32,26 +32,26 @@ final class DrillJobs implements AutoCloseable {
     private @Nullable Process submitter;
 
     /** The fate of a confirmed job: whether the queue lists it as done, and how often the worker ran it. */
-    record Fate(boolean isDone, int runs) {
-        static final Fate DONE = new Fate(true, 1);
-        static final Fate REPEATED = new Fate(true, 2);
-        static final Fate LOST_AFTER_ITS_RUN = new Fate(false, 1);
-        static final Fate LOST = new Fate(false, 0);
+    public record Fate(boolean isDone, int runs) {
+        public static final Fate DONE = new Fate(true, 1);
+        public static final Fate REPEATED = new Fate(true, 2);
+        public static final Fate LOST_AFTER_ITS_RUN = new Fate(false, 1);
+        public static final Fate LOST = new Fate(false, 0);
     }
 
-    DrillJobs(DrillSite site) {
+    public DrillJobs(DrillSite site) {
         this.site = site;
         this.confirmed = site.submitter.home().resolve("confirmed");
         this.runs = site.worker.home().resolve("runs");
     }
 
     /** Creates the queue, invites both peers, and starts them. The worker has to learn all nodes but the first. */
-    void begin() {
+    public void begin() {
         beginWith("unibus");
     }
 
     /** Begins in a queue that a release creates, and that its nodes and peers can therefore use. */
-    void beginInQueueOf(Path release) {
+    public void beginInQueueOf(Path release) {
         beginWith("UNIBUS_JAR='%1$s/node/target/unibus.jar' '%1$s/bin/unibus'".formatted(release));
     }
 
@@ -66,7 +66,7 @@ final class DrillJobs implements AutoCloseable {
     }
 
     /** Starts both peers, and waits until they work. */
-    void start() {
+    public void start() {
         startWorker();
         startSubmitter();
         awaitProgress();
@@ -78,7 +78,7 @@ final class DrillJobs implements AutoCloseable {
     }
 
     /** Starts the submitter with the library of its machine. It begins with the first job that is not confirmed. */
-    void startSubmitter() {
+    public void startSubmitter() {
         List<String> command =
                 JavaCommand.of(DrillSubmitter.class, QUEUE, SERVICE, Integer.toString(count()), confirmed.toString());
         Path classes = Unibus.root().resolve("cluster-tests/target/test-classes");
@@ -87,7 +87,7 @@ final class DrillJobs implements AutoCloseable {
     }
 
     /** Ends the peers that were started with SIGTERM. */
-    void stop() {
+    public void stop() {
         if (submitter != null) {
             terminate(submitter);
             submitter = null;
@@ -95,20 +95,20 @@ final class DrillJobs implements AutoCloseable {
         stopWorker();
     }
 
-    void stopWorker() {
+    public void stopWorker() {
         if (worker != null) {
             terminate(worker);
             worker = null;
         }
     }
 
-    void restart() {
+    public void restart() {
         stop();
         start();
     }
 
     /** Ends the submitter when it has no unconfirmed job. */
-    void finishSubmitting() {
+    public void finishSubmitting() {
         Process process = Objects.requireNonNull(submitter);
         try (OutputStream input = process.getOutputStream()) {
             input.write('\n');
@@ -120,12 +120,12 @@ final class DrillJobs implements AutoCloseable {
     }
 
     /** Returns the number of confirmed jobs. */
-    int count() {
+    public int count() {
         return lines(confirmed).size();
     }
 
     /** Waits until some more jobs are confirmed, and returns the number of the last. */
-    int awaitSubmissions() {
+    public int awaitSubmissions() {
         int wanted = count() + PROGRESS;
         Await.until("more confirmed jobs", HangLimit.DURATION, () -> {
             requireAlive(submitter);
@@ -135,7 +135,7 @@ final class DrillJobs implements AutoCloseable {
     }
 
     /** Waits until a job has run that is submitted from now on. */
-    void awaitProgress() {
+    public void awaitProgress() {
         String job = Integer.toString(awaitSubmissions());
         Await.until("the run of job " + job, HangLimit.DURATION, () -> {
             requireAlive(worker);
@@ -144,7 +144,7 @@ final class DrillJobs implements AutoCloseable {
     }
 
     /** Waits until none of the first jobs is open or has failed. */
-    void awaitEnded(int jobs) {
+    public void awaitEnded(int jobs) {
         List<String> ids = lines(confirmed).subList(0, jobs);
         Await.until("the end of " + jobs + " jobs", HangLimit.DURATION, () -> {
             String open = site.admin.type("unibus job list " + QUEUE + " --json");
@@ -153,12 +153,12 @@ final class DrillJobs implements AutoCloseable {
     }
 
     /** Ends the work, and requires that each confirmed job is done and ran once. */
-    void requireAllDoneOnce() {
+    public void requireAllDoneOnce() {
         requireFates(job -> Set.of(Fate.DONE));
     }
 
     /** Ends the work, and requires one of its possible fates for each confirmed job, and no run of any other. */
-    void requireFates(IntFunction<Set<Fate>> possible) {
+    public void requireFates(IntFunction<Set<Fate>> possible) {
         awaitProgress();
         finishSubmitting();
         awaitEnded(count());

@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A host or a peer's machine in a drill. It is a directory, with the stand-ins of {@code machine.sh} for its commands. */
-final class DrillMachine {
+public final class DrillMachine {
     private static final Path STAND_INS = Unibus.root().resolve("cluster-tests/src/test/drills/machine.sh");
     private static final Pattern PATH = Pattern.compile("(?<=[\\s:=])/(etc|var|root)\\b");
     private static final Pattern ADDRESS = Pattern.compile("\\b10\\.0\\.0\\.(\\d+)");
@@ -46,21 +46,21 @@ final class DrillMachine {
         }
     }
 
-    String address() {
+    public String address() {
         return directory.getFileName().toString();
     }
 
-    Path home() {
+    public Path home() {
         return directory.resolve("root");
     }
 
     /** Returns the place of a file that has an absolute path in the manual. */
-    Path path(String absolute) {
+    public Path path(String absolute) {
         return Path.of(directory + absolute);
     }
 
     /** Returns what its node and its programs have logged. */
-    String logged() {
+    public String logged() {
         return type("cat \"$NODE_LOG\"");
     }
 
@@ -70,7 +70,7 @@ final class DrillMachine {
     }
 
     /** Puts the package of a release into the home directory. */
-    void download(Path tree, String file) {
+    public void download(Path tree, String file) {
         try {
             Files.createSymbolicLink(home().resolve(file), tree);
         } catch (IOException e) {
@@ -79,12 +79,12 @@ final class DrillMachine {
     }
 
     /** Makes a host the only one in the profile of this machine. */
-    void keepOnlyUrlOf(DrillMachine host) {
+    public void keepOnlyUrlOf(DrillMachine host) {
         type("sed -i 's|^urls=.*|urls=https://" + host.address() + ":8420|' ~/.config/unibus/default");
     }
 
     /** Runs commands with the paths and addresses of the manual, requires their success, and returns their standard output. */
-    String type(String commands) {
+    public String type(String commands) {
         Unibus.Result result = attempt(commands);
         assertThat(result.exitCode())
                 .as("on %s:%n%s%n%s%s", name, commands, result.output(), result.errors())
@@ -93,12 +93,12 @@ final class DrillMachine {
     }
 
     /** Runs commands that may fail. */
-    Unibus.Result attempt(String commands) {
+    public Unibus.Result attempt(String commands) {
         return scenario.unibus().run(shell(commands), HangLimit.DURATION.multipliedBy(2));
     }
 
     /** Waits until commands print a text. */
-    void awaitPrinted(String commands, String text) {
+    public void awaitPrinted(String commands, String text) {
         Polling.everyMillis(POLL_MILLIS)
                 .await(
                         "\"" + text + "\" from " + commands + " on " + name,
@@ -126,7 +126,7 @@ final class DrillMachine {
     }
 
     /** Cuts the power of a host. */
-    void crash() {
+    public void crash() {
         List<Proc> processes = nodeAndServer();
         processes.forEach(Proc::kill);
         type("touch ../lost; while is_running; do sleep 0.05; done");
@@ -136,18 +136,18 @@ final class DrillMachine {
                 () -> processes.stream().noneMatch(Proc::isRunning));
     }
 
-    void boot() {
+    public void boot() {
         type("rm ../lost; systemctl start unibus");
     }
 
     /** Pauses a host, as a hypervisor does. */
-    void freeze() {
+    public void freeze() {
         frozen = nodeAndServer();
         frozen.forEach(Proc::pause);
         type("touch ../lost");
     }
 
-    void wake() {
+    public void wake() {
         type("rm ../lost");
         frozen.forEach(Proc::resume);
     }

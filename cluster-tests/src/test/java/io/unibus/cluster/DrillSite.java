@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The machines of a drill: the manual's hosts {@code 10.0.0.1} to {@code 10.0.0.5} with the nodes a to e, and those of three peers. */
-final class DrillSite implements AutoCloseable {
+public final class DrillSite implements AutoCloseable {
     private static final Pattern HOST = Pattern.compile("10\\.0\\.0\\.(\\d)");
 
     private final Scenario scenario;
@@ -18,12 +18,12 @@ final class DrillSite implements AutoCloseable {
     private final List<DrillMachine> hosts;
 
     /** The machine of alice, who is an admin and owns the queue. */
-    final DrillMachine admin;
+    public final DrillMachine admin;
 
-    final DrillMachine worker;
+    public final DrillMachine worker;
     final DrillMachine submitter;
 
-    DrillSite(Scenario scenario) {
+    public DrillSite(Scenario scenario) {
         this.scenario = scenario;
         this.directory = scenario.directory("site");
         this.hosts = IntStream.rangeClosed(1, 5)
@@ -38,20 +38,20 @@ final class DrillSite implements AutoCloseable {
         this.submitter = newMachine("submitter");
     }
 
-    DrillMachine newMachine(String name) {
+    public DrillMachine newMachine(String name) {
         return DrillMachine.create(scenario, network, directory.resolve(name), name);
     }
 
-    DrillMachine host(int number) {
+    public DrillMachine host(int number) {
         return hosts.get(number - 1);
     }
 
-    List<DrillMachine> hostsInService() {
+    public List<DrillMachine> hostsInService() {
         return hosts.stream().filter(DrillMachine::isInService).toList();
     }
 
     /** Returns the machines that the first line of a block of the manual names. */
-    List<DrillMachine> machinesAt(String place) {
+    public List<DrillMachine> machinesAt(String place) {
         List<DrillMachine> all = hostsInService();
         return switch (place) {
             case "each host", "each host that is left", "each host of the new cluster", "one host after the other" ->
@@ -75,20 +75,20 @@ final class DrillSite implements AutoCloseable {
     }
 
     /** Returns the plan of "Form a cluster" up to the invitation of the admin. */
-    Drill forming() {
+    public Drill forming() {
         return new Drill(this, "cluster.md", "Form a cluster")
                 .once("Start the first node", "Start the others", "Wait until the cluster is healthy");
     }
 
     /** Runs a plan from {@link #forming}, and lets alice join. */
-    void form(Drill forming) {
+    public void form(Drill forming) {
         forming.replacing("--admin", "--admin > invitation")
                 .then("Invite the first admin", this::joinAsAdmin)
                 .run();
     }
 
     /** Starts a single node or a cluster of three, and lets alice join. */
-    void start(int nodes) {
+    public void start(int nodes) {
         if (nodes > 1) {
             form(forming());
             return;
@@ -106,7 +106,7 @@ final class DrillSite implements AutoCloseable {
     }
 
     /** Lets alice invite the user of a machine to the bus and to a room. */
-    void invite(DrillMachine machine, String name, String room) {
+    public void invite(DrillMachine machine, String name, String room) {
         String invitation = "../../alice/root/" + name + ".invitation";
         admin.type("rm -f " + invitation);
         Process inviting = admin.startUnibus("invite " + room + " --name " + name + " > " + invitation);
@@ -115,7 +115,7 @@ final class DrillSite implements AutoCloseable {
     }
 
     /** Waits until each host in service says that the cluster is healthy and consists of these hosts. */
-    void awaitHealthy() {
+    public void awaitHealthy() {
         List<DrillMachine> members = hostsInService();
         for (DrillMachine host : members) {
             host.awaitPrinted("unibus check", "UNIBUS OK");

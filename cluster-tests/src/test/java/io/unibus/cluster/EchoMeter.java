@@ -11,7 +11,7 @@ import java.util.Locale;
  * Measures again and again how long a peer's message takes to its own inbox and back. One thread measures, and another
  * may end it.
  */
-final class EchoMeter {
+public final class EchoMeter {
     /** The time between two messages, which leaves the processor to what is measured. */
     private static final Duration PAUSE = Duration.ofMillis(5);
 
@@ -21,13 +21,13 @@ final class EchoMeter {
     private volatile boolean over;
 
     /** @param member must be connected to the bus as this identity */
-    EchoMeter(BusMember member, Identity identity) {
+    public EchoMeter(BusMember member, Identity identity) {
         this.member = member;
         this.identity = identity;
     }
 
     /** Measures until {@link #end}; fails when an echo stays away. */
-    void run() {
+    public void run() {
         while (!over) {
             long begin = System.nanoTime();
             if (!member.hearsOwnInbox(identity)) {
@@ -38,7 +38,7 @@ final class EchoMeter {
         }
     }
 
-    void end() {
+    public void end() {
         over = true;
     }
 

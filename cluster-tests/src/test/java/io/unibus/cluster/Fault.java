@@ -12,7 +12,7 @@ import java.util.Set;
  * @param healing the time before it began to be undone
  * @param recovered the time when all nodes were ready again
  */
-record Fault(
+public record Fault(
         String kind,
         Set<Integer> nodes,
         Set<Integer> withoutQuorum,
@@ -20,7 +20,7 @@ record Fault(
         long struck,
         long healing,
         long recovered) {
-    Fault {
+    public Fault {
         nodes = Set.copyOf(nodes);
         withoutQuorum = Set.copyOf(withoutQuorum);
     }

@@ -15,7 +15,7 @@ import java.util.Random;
  * it alone. A fault for one test needs no {@code FaultKind}: {@code Scenario} starts nodes, {@code ClusterNode} kills,
  * pauses and restarts them, {@code Mount} gives one its own disk.
  */
-enum FaultKind {
+public enum FaultKind {
     KILL_JVM,
     KILL_CHILD,
     KILL_HOST,
@@ -46,7 +46,7 @@ enum FaultKind {
      * Returns the words to put before a command that is to run with a wrong clock. They use the library of faketime(1),
      * since the program itself would not pass on a signal.
      */
-    static List<String> withFakeTime(String setting) {
+    public static List<String> withFakeTime(String setting) {
         return List.of(
                 "env",
                 "LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1",
@@ -57,27 +57,27 @@ enum FaultKind {
     }
 
     /** Returns whether it is a fault of the paths between the nodes. */
-    boolean isOfNetwork() {
+    public boolean isOfNetwork() {
         return this == ISOLATE || this == MUTE || slowsLinks();
     }
 
     /** Returns whether packets still pass, but too slowly for the usual work. */
-    boolean slowsLinks() {
+    public boolean slowsLinks() {
         return this == CONGEST || this == SLOW_LINKS;
     }
 
     /** Returns whether two nodes can have it at once without the loss of an acknowledged change. */
-    boolean sparesData() {
+    public boolean sparesData() {
         return this != WIPE && this != OLD_DISK;
     }
 
     /** Returns the weight of this fault in a random choice. */
-    int share() {
+    public int share() {
         return this == PAUSE_LEADER ? 5 : 1;
     }
 
     /** Returns a random duration for the fault. A paused leader mostly stays paused until another was elected. */
-    Duration hold(Random random) {
+    public Duration hold(Random random) {
         return this == PAUSE_LEADER
                 ? Duration.ofMillis(5_000L + random.nextInt(7_000))
                 : Duration.ofMillis(random.nextInt(6_000));

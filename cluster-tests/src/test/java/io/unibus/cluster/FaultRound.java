@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * One fault from its beginning until all nodes serve again. No node may take it for damage to its disk, and no fault of
  * the network may end a server.
  */
-final class FaultRound {
+public final class FaultRound {
     /** The faults during which the nats-servers of the victims still count for the quorum. */
     private static final Set<FaultKind> LEAVES_SERVERS = Set.of(
             FaultKind.KILL_CHILD,
@@ -32,7 +32,7 @@ final class FaultRound {
     private final FaultKind kind;
     private final List<ClusterNode> victims;
 
-    FaultRound(Cluster cluster, FaultKind kind, List<ClusterNode> victims) {
+    public FaultRound(Cluster cluster, FaultKind kind, List<ClusterNode> victims) {
         this.cluster = cluster;
         this.kind = kind;
         this.victims = List.copyOf(victims);
@@ -43,7 +43,7 @@ final class FaultRound {
      *
      * @param meanwhile the action while the fault lasts
      */
-    Fault run(Runnable meanwhile) {
+    public Fault run(Runnable meanwhile) {
         Timeline.print("causing " + kind + " of " + victims);
         List<Proc> spared = kind.isOfNetwork() ? servers() : List.of();
         long begin = System.nanoTime();
@@ -68,7 +68,7 @@ final class FaultRound {
         return new Fault(kind.toString(), numbers(victims), withoutQuorum(), begin, struck, healing, System.nanoTime());
     }
 
-    Fault run(Duration hold) {
+    public Fault run(Duration hold) {
         return run(() -> Await.pause(hold));
     }
 

@@ -17,19 +17,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The shell of somebody who follows the guides, with a directory, a node and a profile of its own. */
-final class GuideShell {
-    static final Duration LIMIT = HangLimit.DURATION;
+public final class GuideShell {
+    public static final Duration LIMIT = HangLimit.DURATION;
 
     private final Scenario scenario;
     private final Map<String, String> variables = new HashMap<>();
     private final List<Process> started = new ArrayList<>();
 
-    GuideShell(Scenario scenario) {
+    public GuideShell(Scenario scenario) {
         this.scenario = scenario;
     }
 
     /** Returns the blocks of code in a guide that have this language. */
-    static Stream<String> blocks(String page, String language) {
+    public static Stream<String> blocks(String page, String language) {
         return Pattern.compile("(?s)```" + language + "\n(.*?)```")
                 .matcher(read(Unibus.root().resolve("docs/guides/" + page)))
                 .results()
@@ -37,7 +37,7 @@ final class GuideShell {
     }
 
     /** Returns the first block of code in a guide that has this language and contains the text. */
-    static String block(String page, String language, String text) {
+    public static String block(String page, String language, String text) {
         return blocks(page, language)
                 .filter(code -> code.contains(text))
                 .findFirst()
@@ -45,29 +45,29 @@ final class GuideShell {
     }
 
     /** Starts a node, and joins it as the admin {@code alice}. */
-    void joinNewBus(String... nodeOptions) throws IOException {
+    public void joinNewBus(String... nodeOptions) throws IOException {
         Path data = Files.createDirectory(home()).resolve("unibus-data");
         scenario.aNode().in(data).with(nodeOptions).start().awaitReady();
         type("unibus invite --name alice --admin | unibus join");
     }
 
-    Path home() {
+    public Path home() {
         return scenario.directory("reader");
     }
 
-    void export(String name, String value) {
+    public void export(String name, String value) {
         variables.put(name, value);
     }
 
     /** Runs commands to their end, requires their success, and returns their standard output. */
-    String type(String commands) {
+    public String type(String commands) {
         Unibus.Result result = scenario.unibus().run(shell(commands), LIMIT);
         assertThat(result.exitCode()).as("%s%n%s", commands, result.errors()).isZero();
         return result.output();
     }
 
     /** Starts a command that runs until {@link #stopAll}, whether or not its line ends in {@code &}. */
-    Background start(String command) throws IOException {
+    public Background start(String command) throws IOException {
         Path log = scenario.logs().resolve(scenario.nextName("background") + ".log");
         Process process = shell("exec " + command.replaceFirst(" &( +#.*)?$", ""))
                 .redirectErrorStream(true)
@@ -78,13 +78,13 @@ final class GuideShell {
         return new Background(process, log);
     }
 
-    void stopAll() {
+    public void stopAll() {
         started.forEach(Process::destroy);
         Await.until("the end of the commands", LIMIT, () -> started.stream().noneMatch(Process::isAlive));
         started.clear();
     }
 
-    ProcessBuilder shell(String commands) {
+    public ProcessBuilder shell(String commands) {
         ProcessBuilder shell = new SdkTools(scenario).builder(List.of("bash", "-euo", "pipefail", "-c", commands));
         shell.environment().put("XDG_CONFIG_HOME", home().resolve("config").toString());
         shell.environment().putAll(variables);
@@ -100,9 +100,9 @@ final class GuideShell {
     }
 
     /** A running command, whose output and errors go to one file. */
-    record Background(Process process, Path log) {
+    public record Background(Process process, Path log) {
         /** Waits until it has printed a text, and returns all that it has printed. */
-        String awaitPrinted(String text) {
+        public String awaitPrinted(String text) {
             Await.until(
                     text + " in " + log,
                     LIMIT,

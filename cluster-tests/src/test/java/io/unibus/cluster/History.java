@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** The requests of clients with their answers, and the faults of the nodes meanwhile. Thread-safe. */
-final class History {
+public final class History {
     private final Queue<Operation> operations = new ConcurrentLinkedQueue<>();
     private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
     private final Queue<Cure> cures = new ConcurrentLinkedQueue<>();
@@ -26,11 +26,11 @@ final class History {
         }
     }
 
-    void add(Operation operation) {
+    public void add(Operation operation) {
         operations.add(operation);
     }
 
-    void add(Fault fault) {
+    public void add(Fault fault) {
         faults.add(fault);
     }
 
@@ -43,12 +43,12 @@ final class History {
         cures.add(new Cure(caller, begin, end));
     }
 
-    Duration longestCure() {
+    public Duration longestCure() {
         return longest().map(Cure::time).orElse(Duration.ZERO);
     }
 
     /** Returns all attempts of the request that took longest until it was answered. */
-    List<Operation> longestCured() {
+    public List<Operation> longestCured() {
         return longest()
                 .map(cure -> operations.stream().filter(cure::includes).toList())
                 .orElse(List.of());
@@ -58,7 +58,7 @@ final class History {
         return cures.stream().max(Comparator.comparing(Cure::time));
     }
 
-    List<Operation> operations() {
+    public List<Operation> operations() {
         return List.copyOf(operations);
     }
 
@@ -67,7 +67,7 @@ final class History {
     }
 
     /** Returns how often each kind of request got each answer. */
-    SortedMap<String, Long> answers() {
+    public SortedMap<String, Long> answers() {
         SortedMap<String, Long> counts = new TreeMap<>();
         operations.forEach(operation -> counts.merge(operation.name() + ": " + operation.answer(), 1L, Long::sum));
         return counts;

@@ -13,25 +13,25 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** Sends plain requests, for routes that the client library does not know. */
-final class Http {
+public final class Http {
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
     private Http() {}
 
-    record Answer(int status, String body) {
-        JsonObject json() {
+    public record Answer(int status, String body) {
+        public JsonObject json() {
             return JsonObject.parse(body.getBytes(StandardCharsets.UTF_8));
         }
     }
 
-    static Answer get(URI node, String path) {
+    public static Answer get(URI node, String path) {
         return send(HttpRequest.newBuilder(node.resolve(path)));
     }
 
     /** Shows the token in a data directory. A node of 0.7.0 has none, and sends all fields only with the header of the level. */
-    static Answer getAsOperator(URI node, Path dataDirectory, String path) {
+    public static Answer getAsOperator(URI node, Path dataDirectory, String path) {
         HttpRequest.Builder request = HttpRequest.newBuilder(node.resolve(path)).header(Headers.API_LEVEL, "5");
         try {
             request.header(
@@ -58,7 +58,7 @@ final class Http {
         }
     }
 
-    static boolean isReady(URI node) {
+    public static boolean isReady(URI node) {
         return get(node, "/readyz").status() == 200;
     }
 }

@@ -31,18 +31,18 @@ import java.util.stream.Stream;
  *       staleness allows.
  * </ul>
  */
-final class Judge {
-    static final Duration MAX_STALENESS = Duration.ofSeconds(2);
-    static final Duration OP_TIMEOUT = Duration.ofSeconds(2);
+public final class Judge {
+    public static final Duration MAX_STALENESS = Duration.ofSeconds(2);
+    public static final Duration OP_TIMEOUT = Duration.ofSeconds(2);
     /** The longest time after a revocation, or the loss of a quorum, for which a node may still say yes. */
-    static final Duration REVOCATION_BOUND = MAX_STALENESS.plus(OP_TIMEOUT);
+    public static final Duration REVOCATION_BOUND = MAX_STALENESS.plus(OP_TIMEOUT);
 
     private final History history;
     /** The moment of a request at which the node is taken to have said yes. */
     private final ToLongFunction<Operation> admittedAt;
 
     /** Makes a judge by whom a yes counts when it arrives. */
-    Judge(History history) {
+    public Judge(History history) {
         this(history, Operation::end);
     }
 
@@ -52,7 +52,7 @@ final class Judge {
     }
 
     /** Returns all violations of a workload that has stopped, on a cluster at rest. */
-    static List<String> violations(Workload workload) {
+    public static List<String> violations(Workload workload) {
         // A busy machine can delay a timely answer. No load excuses a yes to a request that began too late.
         Judge judge = new Judge(workload.history(), FullTier.isRunning() ? Operation::end : Operation::begin);
         List<String> violations = new ArrayList<>(judge.failures());
@@ -183,7 +183,7 @@ final class Judge {
     }
 
     /** Returns the longest time from the answer to a revocation to the last yes to that user. */
-    Duration longestAdmission(UserLedger users) {
+    public Duration longestAdmission(UserLedger users) {
         Map<?, Long> revocations = new HashMap<>(users.revocations());
         return Duration.ofNanos(history.operations().stream()
                 .filter(operation -> operation.isOk() && revocations.containsKey(operation.caller()))
@@ -194,7 +194,7 @@ final class Judge {
                 .orElse(0));
     }
 
-    List<String> admittedWithoutQuorum() {
+    public List<String> admittedWithoutQuorum() {
         List<String> violations = new ArrayList<>();
         for (Fault fault : history.faults()) {
             if (!fault.withoutQuorum().isEmpty()) {

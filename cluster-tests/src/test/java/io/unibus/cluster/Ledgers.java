@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentMap;
 
 /** The ledgers of all rooms of a test. Thread-safe. */
-final class Ledgers {
+public final class Ledgers {
     private static final Duration COMPARISON_LIMIT = Duration.ofMinutes(30);
     private static final int AT_ONCE = 8;
 
@@ -55,7 +55,7 @@ final class Ledgers {
                 () -> Optional.ofNullable(ledgers.get(id)).or(() -> Optional.ofNullable(refusedRooms.get(id))));
     }
 
-    int size() {
+    public int size() {
         return ledgers.size();
     }
 
@@ -79,7 +79,7 @@ final class Ledgers {
     }
 
     /** Compares all rooms, and the list of each endpoint's rooms, with a view at rest. */
-    void check(RoomView view, Collection<Endpoint> everyone) {
+    public void check(RoomView view, Collection<Endpoint> everyone) {
         check(view, everyone, true);
     }
 

@@ -36,20 +36,20 @@ import java.util.TreeMap;
  * ask for what nodes must refuse; {@link LinkDraft} would not sign such a link. The room keys are random bytes, which
  * nobody gets. Used by one thread.
  */
-final class LinkMaker {
+public final class LinkMaker {
     private final Identity author;
     private final Random random;
 
-    LinkMaker(Identity author, Random random) {
+    public LinkMaker(Identity author, Random random) {
         this.author = author;
         this.random = random;
     }
 
-    CreationNonce freshNonce() {
+    public CreationNonce freshNonce() {
         return CreationNonce.random(Randoms.secure(random));
     }
 
-    RoomChange create(CreationNonce nonce, Optional<Subject> subject, SealedKey key) {
+    public RoomChange create(CreationNonce nonce, Optional<Subject> subject, SealedKey key) {
         Endpoint creator = author.endpoint();
         RoomId room = ChainRoomId.derive(creator, nonce);
         Map<Endpoint, SealedKey> keys = Map.of(creator, key);
@@ -65,7 +65,7 @@ final class LinkMaker {
     }
 
     /** @param epoch the epoch that the inviter has seen */
-    RoomChange invite(ChainState before, long epoch, Endpoint endpoint, MemberRole role, SealedKey key) {
+    public RoomChange invite(ChainState before, long epoch, Endpoint endpoint, MemberRole role, SealedKey key) {
         return follow(
                 before,
                 new Epoch(epoch),
@@ -74,13 +74,14 @@ final class LinkMaker {
                 List.of(new LinkAction.Add(endpoint, role, Optional.empty())));
     }
 
-    RoomChange remove(ChainState before, Endpoint endpoint) {
+    public RoomChange remove(ChainState before, Endpoint endpoint) {
         return follow(
                 before, before.epoch(), before.keyCommitment(), Map.of(), List.of(new LinkAction.Remove(endpoint)));
     }
 
     /** @param epoch the new epoch */
-    RoomChange rekey(ChainState before, long epoch, Map<Endpoint, SealedKey> keys, Collection<Endpoint> leaving) {
+    public RoomChange rekey(
+            ChainState before, long epoch, Map<Endpoint, SealedKey> keys, Collection<Endpoint> leaving) {
         Epoch next = new Epoch(epoch);
         return follow(
                 before,

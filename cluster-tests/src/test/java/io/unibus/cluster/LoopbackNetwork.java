@@ -7,7 +7,7 @@ import java.util.Random;
  * A network of loopback addresses that no other test uses. The ports are fixed and the addresses chosen at random
  * within 127.0.0.0/8, so that no other process takes a port between its choice and its use.
  */
-final class LoopbackNetwork extends DirectNetwork {
+public final class LoopbackNetwork extends DirectNetwork {
     private static final int TRIES = 20;
 
     private final String network;
@@ -16,7 +16,7 @@ final class LoopbackNetwork extends DirectNetwork {
         this.network = network;
     }
 
-    static LoopbackNetwork unused() {
+    public static LoopbackNetwork unused() {
         Random random = new Random(); // without a seed, or classes that run at once would choose the same
         for (int i = 0; i < TRIES; i++) {
             String network = "127." + (1 + random.nextInt(250)) + "." + (1 + random.nextInt(250)) + ".";

@@ -10,18 +10,18 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** A Markdown file, with its inline links and the anchors that GitHub gives its headings. */
-record MarkdownPage(Path file, String prose) {
+public record MarkdownPage(Path file, String prose) {
     private static final Pattern CODE_BLOCK = Pattern.compile("^ *```.*?^ *```$", Pattern.DOTALL | Pattern.MULTILINE);
     private static final Pattern HEADING = Pattern.compile("^#{1,6} (.*)$", Pattern.MULTILINE);
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
     private static final Pattern SCHEME = Pattern.compile("^[a-z]+:");
     private static final Pattern NOT_SOURCE = Pattern.compile("\\..*|target|dist|node_modules|unibus-data");
 
-    static MarkdownPage read(Path file) throws IOException {
+    public static MarkdownPage read(Path file) throws IOException {
         return new MarkdownPage(file, CODE_BLOCK.matcher(Files.readString(file)).replaceAll(""));
     }
 
-    static List<Path> pagesIn(Path directory) throws IOException {
+    public static List<Path> pagesIn(Path directory) throws IOException {
         List<Path> pages = new ArrayList<>();
         try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
             for (Path entry : entries) {
@@ -37,7 +37,7 @@ record MarkdownPage(Path file, String prose) {
     }
 
     /** Returns the dead links of all pages below a directory, each after the name of its page. */
-    static List<String> deadLinksBelow(Path top) throws IOException {
+    public static List<String> deadLinksBelow(Path top) throws IOException {
         List<String> dead = new ArrayList<>();
         for (Path page : pagesIn(top)) {
             read(page).deadLinks().forEach(link -> dead.add(top.relativize(page) + ": " + link));
@@ -46,7 +46,7 @@ record MarkdownPage(Path file, String prose) {
     }
 
     /** Returns the relative links whose file or heading does not exist. */
-    List<String> deadLinks() throws IOException {
+    public List<String> deadLinks() throws IOException {
         List<String> dead = new ArrayList<>();
         for (String link : firstGroups(LINK)) {
             if (!SCHEME.matcher(link).find() && !resolves(link)) {

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Messages in a room with history. Each is stored once, in its sender's order, and all peers read them in one order. */
-final class MessageTraffic implements PeerTraffic {
+public final class MessageTraffic implements PeerTraffic {
     /** The messages that a peer has on their way at once. */
     private static final int BURST = 3;
 
@@ -82,7 +82,7 @@ final class MessageTraffic implements PeerTraffic {
         }
     }
 
-    String stream() {
+    public String stream() {
         return "ROOM_" + speakers.get(0).room().id();
     }
 
@@ -90,7 +90,7 @@ final class MessageTraffic implements PeerTraffic {
      * Stores so much that a replica which is away will need a snapshot. Returns false if a message is not stored within
      * that time. The peer then goes on sending it, so {@link #judge} requires it too.
      */
-    boolean fill(String text, Duration patience) {
+    public boolean fill(String text, Duration patience) {
         for (int i = 0; i < FILL_BYTES / LARGE_BYTES; i++) {
             boolean isStored = speakers.get(0)
                     .say(text + "." + i, LARGE_BYTES)

@@ -4,22 +4,22 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /** Moments in their order, on the clock of {@link System#nanoTime}. Thread-safe. */
-final class MomentSeries {
+public final class MomentSeries {
     private long[] values = new long[1024];
     private int size;
 
-    synchronized void add(long value) {
+    public synchronized void add(long value) {
         if (size == values.length) {
             values = Arrays.copyOf(values, 2 * size);
         }
         values[size++] = value;
     }
 
-    synchronized boolean hasAfter(long moment) {
+    public synchronized boolean hasAfter(long moment) {
         return size > 0 && values[size - 1] - moment > 0;
     }
 
-    synchronized int size() {
+    public synchronized int size() {
         return size;
     }
 
@@ -27,7 +27,7 @@ final class MomentSeries {
      * Returns the longest time between two consecutive moments that overlaps with the time from {@code begin} to
      * {@code end}.
      */
-    synchronized Duration longestGap(long begin, long end) {
+    public synchronized Duration longestGap(long begin, long end) {
         long longest = 0;
         long before = begin;
         for (int i = 0; i < size; i++) {

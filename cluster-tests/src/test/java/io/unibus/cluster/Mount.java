@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
 /** A small file system in memory. Skips the test where the user may not mount. */
-final class Mount implements AutoCloseable {
+public final class Mount implements AutoCloseable {
     private final Path path;
 
     private Mount(Path path) {
@@ -16,7 +16,7 @@ final class Mount implements AutoCloseable {
     }
 
     /** @param options of mount(8), such as {@code size=64m,noexec} */
-    static Mount at(Path path, String options) {
+    public static Mount at(Path path, String options) {
         try {
             Files.createDirectories(path);
         } catch (IOException e) {
@@ -29,12 +29,12 @@ final class Mount implements AutoCloseable {
     }
 
     /** Mounts it anew with other options, such as {@code ro}. */
-    void change(String options) {
+    public void change(String options) {
         Command.run(List.of("mount", "-o", "remount," + options, path.toString()));
     }
 
     /** Fills the file system with one file, and returns that. */
-    Path fill() {
+    public Path fill() {
         Path filler = path.resolve("filler");
         try (var out = Files.newOutputStream(filler)) {
             byte[] block = new byte[4096];

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Assumptions;
  * hardware address for the receiver. The test reaches the HTTP and the nats-server of each node through a
  * {@link Relay}, which no cut touches. Skips the test where namespaces cannot be made.
  */
-final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
+public final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
     private static final String PREFIX = "unibus-";
     private static final String NETWORK = "10.77.0.";
     private static final String NOBODY = "02:00:00:00:00:ff";
@@ -51,7 +51,7 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
     }
 
     /** @param outside the addresses at which the test reaches the nodes */
-    static NamespaceNetwork of(int size, LoopbackNetwork outside) {
+    public static NamespaceNetwork of(int size, LoopbackNetwork outside) {
         removeLeftovers();
         try {
             // Short: a socket's path has at most 107 bytes.

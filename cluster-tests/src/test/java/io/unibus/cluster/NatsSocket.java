@@ -14,30 +14,30 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Talks to the bus over plain sockets, in the text of the NATS protocol. */
-final class NatsSocket {
+public final class NatsSocket {
     private static final Duration LIMIT = TierLimit.ofSeconds(40);
 
     private NatsSocket() {}
 
     /** Connects, and sends nothing yet. The socket has a channel. */
-    static Socket connect(String bus) throws IOException {
+    public static Socket connect(String bus) throws IOException {
         Socket socket = SocketChannel.open(Peer.addressOf(bus)).socket();
         socket.setSoTimeout((int) LIMIT.toMillis());
         return socket;
     }
 
     /** Sends a login, and does not wait for the answer. */
-    static void logIn(Socket socket, Identity identity) throws IOException {
+    public static void logIn(Socket socket, Identity identity) throws IOException {
         logIn(socket, nonce -> proof(identity, nonce));
     }
 
     /** Sends a login of any kind, and does not wait for the answer. */
-    static void logIn(Socket socket, UnaryOperator<String> fieldsOfNonce) throws IOException {
+    public static void logIn(Socket socket, UnaryOperator<String> fieldsOfNonce) throws IOException {
         logIn(socket.getInputStream(), socket.getOutputStream(), fieldsOfNonce);
     }
 
     /** Sends a login of any kind, and does not wait for the answer. */
-    static void logIn(InputStream in, OutputStream out, UnaryOperator<String> fieldsOfNonce) throws IOException {
+    public static void logIn(InputStream in, OutputStream out, UnaryOperator<String> fieldsOfNonce) throws IOException {
         String info = String.valueOf(readLine(in)).substring("INFO ".length());
         String nonce = JsonObject.parse(info.getBytes(StandardCharsets.UTF_8)).requiredString("nonce");
         String fields = fieldsOfNonce.apply(nonce);
@@ -46,7 +46,7 @@ final class NatsSocket {
     }
 
     /** Returns the fields by which an identity logs in. */
-    static String proof(Identity identity, String nonce) {
+    public static String proof(Identity identity, String nonce) {
         String signature = Base64.getUrlEncoder()
                 .withoutPadding()
                 .encodeToString(identity.sign(nonce.getBytes(StandardCharsets.US_ASCII)));
@@ -54,7 +54,7 @@ final class NatsSocket {
     }
 
     /** Returns what the server says until it answers a PING, or closes the connection. */
-    static String untilPong(Socket socket) throws IOException {
+    public static String untilPong(Socket socket) throws IOException {
         StringBuilder said = new StringBuilder();
         String line = readLine(socket.getInputStream());
         while (line != null && !line.equals("PONG")) {
@@ -65,7 +65,7 @@ final class NatsSocket {
     }
 
     /** Returns the next line of the server; null at the end. */
-    static @Nullable String readLine(InputStream in) throws IOException {
+    public static @Nullable String readLine(InputStream in) throws IOException {
         StringBuilder line = new StringBuilder();
         int next = in.read();
         while (next >= 0 && next != '\n') {

@@ -25,9 +25,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A node in a process of its own. {@link Scenario#aNode} makes it; the scenario also ends it and checks its log. */
-final class NodeProcess {
-    static final Duration START_LIMIT = HangLimit.DURATION;
-    static final Duration STOP_LIMIT = TierLimit.ofSeconds(20);
+public final class NodeProcess {
+    public static final Duration START_LIMIT = HangLimit.DURATION;
+    public static final Duration STOP_LIMIT = TierLimit.ofSeconds(20);
 
     private static final Pattern READY = Pattern.compile(
             "node ready http=(\\S+) nats=(\\S+) store=(\\S+) replicas=(\\d+) version=(\\S+) in=([0-9.]+)s");
@@ -51,13 +51,13 @@ final class NodeProcess {
     }
 
     /** The line with which a node says that it is ready. */
-    record Ready(URI http, String nats, String store, int replicas, String version, double seconds) {}
+    public record Ready(URI http, String nats, String store, int replicas, String version, double seconds) {}
 
     /** The content of {@code node.json}. */
-    record Announcement(long pid, long childPid, URI http, String nats) {}
+    public record Announcement(long pid, long childPid, URI http, String nats) {}
 
     /** Collects the options of a node. Unless they set bus-auth, it believes the names that callers give. */
-    static final class Builder {
+    public static final class Builder {
         private static final String BUS_AUTH = "UNIBUS_BUS_AUTH";
 
         private final Scenario scenario;
@@ -74,56 +74,56 @@ final class NodeProcess {
             this.dataDirectory = scenario.directory("data");
         }
 
-        Builder in(Path directory) {
+        public Builder in(Path directory) {
             dataDirectory = directory;
             return this;
         }
 
-        Builder http(String address) {
+        public Builder http(String address) {
             http = address;
             return this;
         }
 
-        Builder nats(String address) {
+        public Builder nats(String address) {
             nats = address;
             return this;
         }
 
         /** Puts the bus on an address of its own, where no other socket takes its port between two children. */
-        Builder withStableBusPort() {
+        public Builder withStableBusPort() {
             return nats(LoopbackNetwork.unused().host(1) + ":0");
         }
 
-        Builder with(String... more) {
+        public Builder with(String... more) {
             arguments.addAll(List.of(more));
             return this;
         }
 
         /** Leaves bus-auth to the node's default, or to its configuration file. */
-        Builder withOwnBusAuth() {
+        public Builder withOwnBusAuth() {
             environment.remove(BUS_AUTH);
             return this;
         }
 
         /** Sets the beginning of the log's name. */
-        Builder named(String begin) {
+        public Builder named(String begin) {
             kind = begin;
             return this;
         }
 
         /** Runs the node through a command, such as {@code ip netns exec}. */
-        Builder through(List<String> command) {
+        public Builder through(List<String> command) {
             prefix = List.copyOf(command);
             return this;
         }
 
-        Builder environment(String variable, String value) {
+        public Builder environment(String variable, String value) {
             environment.put(variable, value);
             return this;
         }
 
         /** Starts the node, and does not wait until it is ready. */
-        NodeProcess start() {
+        public NodeProcess start() {
             List<String> command = new ArrayList<>(List.of("node", "--data-dir", dataDirectory.toString()));
             command.addAll(List.of("--http", http, "--nats", nats));
             command.addAll(arguments);
@@ -148,7 +148,7 @@ final class NodeProcess {
      *
      * @param pipe a path where nothing is; it is free again when the command runs
      */
-    static List<String> withUnreadLog(Path pipe) {
+    public static List<String> withUnreadLog(Path pipe) {
         String script = "mkfifo \"$0\" && exec 2<>\"$0\" && rm \"$0\" && head -c " + PIPE_BYTES
                 + " /dev/zero >&2 && exec \"$@\"";
         return List.of("sh", "-c", script, pipe.toString());
@@ -179,11 +179,11 @@ final class NodeProcess {
                 Double.parseDouble(matcher.group(6))));
     }
 
-    Ready awaitReady() {
+    public Ready awaitReady() {
         return awaitReady(START_LIMIT);
     }
 
-    Ready awaitReady(Duration limit) {
+    public Ready awaitReady(Duration limit) {
         try {
             return ready.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -194,24 +194,24 @@ final class NodeProcess {
         }
     }
 
-    boolean isReady() {
+    public boolean isReady() {
         return ready.isDone() && !ready.isCompletedExceptionally();
     }
 
-    boolean isAlive() {
+    public boolean isAlive() {
         return process.isAlive();
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 
-    Path dataDirectory() {
+    public Path dataDirectory() {
         return dataDirectory;
     }
 
     /** Returns what the node has written to standard error so far. */
-    String log() {
+    public String log() {
         try {
             return Files.readString(log);
         } catch (IOException e) {
@@ -224,7 +224,7 @@ final class NodeProcess {
     }
 
     /** Returns the content of {@code node.json}; empty while the node does not serve. */
-    Optional<Announcement> announcement() {
+    public Optional<Announcement> announcement() {
         try {
             JsonObject json = JsonObject.parse(Files.readAllBytes(announcementFile()));
             return Optional.of(new Announcement(
@@ -238,16 +238,16 @@ final class NodeProcess {
     }
 
     /** Sends a request with the node's token, as a command on its host does. */
-    Http.Answer getAsOperator(String path) {
+    public Http.Answer getAsOperator(String path) {
         return Http.getAsOperator(awaitReady().http(), dataDirectory, path);
     }
 
-    Path announcementFile() {
+    public Path announcementFile() {
         return dataDirectory.resolve("node.json");
     }
 
     /** Returns the nats-server that the node names as its child. */
-    Proc child() {
+    public Proc child() {
         return announcement()
                 .flatMap(node -> Proc.of(node.childPid()))
                 .filter(child -> child.executable().startsWith(dataDirectory))
@@ -255,24 +255,24 @@ final class NodeProcess {
     }
 
     /** Kills the nats-server child with SIGKILL. */
-    Proc killChild() {
+    public Proc killChild() {
         Proc child = child();
         child.kill();
         return child;
     }
 
     /** Kills the Java process with SIGKILL, and returns when it has ended. */
-    void killJvm() {
+    public void killJvm() {
         process.destroyForcibly();
         awaitExit(HangLimit.DURATION);
     }
 
     /** Asks the node to end with SIGTERM, and returns at once. */
-    void terminate() {
+    public void terminate() {
         process.destroy();
     }
 
-    int awaitExit(Duration limit) {
+    public int awaitExit(Duration limit) {
         try {
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new AssertionError(
@@ -286,7 +286,7 @@ final class NodeProcess {
     }
 
     /** Asks the node to end, as an operator does, requires that it does so in order, and returns how long that took. */
-    Duration stop() {
+    public Duration stop() {
         long begin = System.nanoTime();
         terminate();
         awaitStopped();

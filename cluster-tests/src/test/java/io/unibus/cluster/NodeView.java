@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 /**
  * The rooms as a node shows them to their members over HTTP. The test has the identities of all members. Thread-safe.
  */
-final class NodeView implements RoomView {
+public final class NodeView implements RoomView {
     private static final int NOT_FOUND = 404;
     private static final int UNAVAILABLE = 503;
     private static final Duration PAUSE = Duration.ofMillis(100);
@@ -39,7 +39,7 @@ final class NodeView implements RoomView {
     /** The client of a member of each room that was found, which is asked first when the room is looked at again. */
     private final Map<RoomId, ControlPlaneClient> members = new ConcurrentHashMap<>();
 
-    NodeView(URI node, Collection<Identity> identities) {
+    public NodeView(URI node, Collection<Identity> identities) {
         identities.forEach(identity -> clients.put(identity.endpoint(), ControlPlaneClient.of(node, identity)));
     }
 
@@ -80,7 +80,7 @@ final class NodeView implements RoomView {
     }
 
     /** Returns all links of a room's chain, as a member of the room is shown them. */
-    static List<RoomLink> links(ControlPlaneClient member, RoomId id) {
+    public static List<RoomLink> links(ControlPlaneClient member, RoomId id) {
         List<RoomLink> links = new ArrayList<>();
         boolean more = true;
         while (more) {
@@ -117,7 +117,7 @@ final class NodeView implements RoomView {
      * Returns what a read finds; empty when the node answers that it is not there. Repeats the read while the node has
      * no quorum, which can happen for a moment at any time.
      */
-    static <T> Optional<T> found(Supplier<T> read) {
+    public static <T> Optional<T> found(Supplier<T> read) {
         long begin = System.nanoTime();
         while (true) {
             try {

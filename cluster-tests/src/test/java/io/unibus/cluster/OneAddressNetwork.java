@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * A network whose nodes share 127.0.0.1, in a block of free ports. It listens on the first port of the block until it is closed, which
  * keeps other tests out. The block lies outside the kernel's ephemeral ports, unless those leave no room.
  */
-final class OneAddressNetwork extends DirectNetwork implements AutoCloseable {
+public final class OneAddressNetwork extends DirectNetwork implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final Path EPHEMERAL_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
     private static final String DYNAMIC_PORTS = "49152 65535"; // RFC 6335, which macOS follows
@@ -31,7 +31,7 @@ final class OneAddressNetwork extends DirectNetwork implements AutoCloseable {
         this.reservation = reservation;
     }
 
-    static OneAddressNetwork reserve() {
+    public static OneAddressNetwork reserve() {
         for (int first : blocks()) {
             try {
                 ServerSocket reservation = new ServerSocket(first, 1, InetAddress.getLoopbackAddress());

@@ -10,14 +10,14 @@ import io.unibus.protocol.Endpoint;
  * @param epoch of the room as the answer showed it; 0 when it showed none
  * @param answer {@code ok}, or what was said instead: {@code 503 quorum-unconfirmed}, {@code unreachable}, ...
  */
-record Operation(
+public record Operation(
         String name, Endpoint caller, int node, String object, long begin, long end, long epoch, String answer) {
-    static final String OK = "ok";
+    public static final String OK = "ok";
     static final String UNREACHABLE = "unreachable";
-    static final String UNANSWERED = "unanswered";
+    public static final String UNANSWERED = "unanswered";
     static final String OTHER_TIME = "401 signature-outdated";
 
-    boolean isOk() {
+    public boolean isOk() {
         return answer.equals(OK);
     }
 
@@ -25,7 +25,7 @@ record Operation(
      * Returns whether the node gave no answer, or said that it could not act. The client may then ask another node, or
      * the same one later.
      */
-    boolean isUnavailable() {
+    public boolean isUnavailable() {
         return answer.startsWith("503 ") || answer.equals(UNREACHABLE) || answer.startsWith(UNANSWERED);
     }
 }

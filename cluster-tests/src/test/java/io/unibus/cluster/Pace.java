@@ -11,8 +11,8 @@ import java.time.Duration;
  * @param usual the pause on a machine with time to spare
  * @param longest the pause at any load
  */
-record Pace(Duration usual, Duration longest) {
-    static Pace fixed(Duration pause) {
+public record Pace(Duration usual, Duration longest) {
+    public static Pace fixed(Duration pause) {
         return new Pace(pause, pause);
     }
 

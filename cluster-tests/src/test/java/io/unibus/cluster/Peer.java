@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 
 /** A peer on the bus: a plain NATS client without credentials, which reconnects for ever. */
-final class Peer implements AutoCloseable {
+public final class Peer implements AutoCloseable {
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(2);
     /** The time limit for thousands of messages on a busy machine. */
     private final Connection connection;
@@ -25,11 +25,11 @@ final class Peer implements AutoCloseable {
         this.connection = connection;
     }
 
-    static Peer connectedTo(NodeProcess node) {
+    public static Peer connectedTo(NodeProcess node) {
         return connectedTo(node.awaitReady().nats());
     }
 
-    static Peer connectedTo(String url) {
+    public static Peer connectedTo(String url) {
         Options options = Options.builder()
                 .server(url)
                 .maxReconnects(-1)
@@ -45,17 +45,17 @@ final class Peer implements AutoCloseable {
         }
     }
 
-    static InetSocketAddress addressOf(String url) {
+    public static InetSocketAddress addressOf(String url) {
         URI address = URI.create(url);
         return new InetSocketAddress(address.getHost(), address.getPort());
     }
 
-    void publish(String subject, String text) {
+    public void publish(String subject, String text) {
         connection.publish(subject, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Subscribes to a subject, and returns when the server knows of it. */
-    Subscription subscribe(String subject) {
+    public Subscription subscribe(String subject) {
         Subscription subscription = connection.subscribe(subject);
         flush();
         return subscription;
@@ -73,7 +73,7 @@ final class Peer implements AutoCloseable {
     }
 
     /** Returns the text of the next message; empty when none comes within the limit. */
-    static Optional<String> next(Subscription subscription, Duration limit) {
+    public static Optional<String> next(Subscription subscription, Duration limit) {
         try {
             return Optional.ofNullable(subscription.nextMessage(limit)).map(Peer::text);
         } catch (InterruptedException e) {
@@ -82,7 +82,7 @@ final class Peer implements AutoCloseable {
     }
 
     /** Returns whether it is connected and a message that it publishes comes back to it. */
-    boolean isOnTheBus() {
+    public boolean isOnTheBus() {
         if (connection.getStatus() != Connection.Status.CONNECTED) {
             return false;
         }
@@ -99,7 +99,7 @@ final class Peer implements AutoCloseable {
     }
 
     /** Sends an empty request, and returns the answer; empty when there is none. */
-    Optional<String> ask(String subject) {
+    public Optional<String> ask(String subject) {
         return ask(subject, "");
     }
 

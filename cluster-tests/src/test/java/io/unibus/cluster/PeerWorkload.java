@@ -34,23 +34,24 @@ import java.util.stream.Stream;
  *
  * <p>A new kind of work is a {@link PeerTraffic}, listed in {@link #prepare}.
  */
-final class PeerWorkload implements AutoCloseable {
+public final class PeerWorkload implements AutoCloseable {
     /** The time within which work must succeed on slow or congested links, and so the limit of each wait within a piece of work. */
-    static final Duration LIMIT = Duration.ofSeconds(150);
+    public static final Duration LIMIT = Duration.ofSeconds(150);
 
     /** The time within which work must succeed during other faults, while a majority of the nodes is healthy. */
     private static final Duration PROGRESS_LIMIT = TierLimit.ofSeconds(90);
 
-    static final int PEERS = 4;
+    public static final int PEERS = 4;
 
     /** The first of the peers that use {@code /bus}. */
-    static final int FIRST_ON_WEBSOCKET = 2;
+    public static final int FIRST_ON_WEBSOCKET = 2;
 
     /** Is too large to share a stream. */
-    static final RoomPolicy KEPT = RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(24), 256L << 20));
+    public static final RoomPolicy KEPT =
+            RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(24), 256L << 20));
 
     /** Is small enough to share a stream, which it does with {@code --history-streams 0}. */
-    static final RoomPolicy SHARED = KEPT.withHistory(new HistoryPolicy(Duration.ofHours(24), 64L << 20));
+    public static final RoomPolicy SHARED = KEPT.withHistory(new HistoryPolicy(Duration.ofHours(24), 64L << 20));
 
     private final Cluster cluster;
     private final Identity admin;
@@ -69,7 +70,7 @@ final class PeerWorkload implements AutoCloseable {
     private volatile boolean stopped;
 
     /** @param state a directory for what the peers store */
-    PeerWorkload(Cluster cluster, Path state, Random random) {
+    public PeerWorkload(Cluster cluster, Path state, Random random) {
         this.cluster = cluster;
         this.state = state;
         this.admin = Identity.generate(Randoms.secure(random));
@@ -79,7 +80,7 @@ final class PeerWorkload implements AutoCloseable {
     }
 
     /** Returns the options of a cluster for this work. */
-    static Cluster.Builder aCluster(Scenario scenario) {
+    public static Cluster.Builder aCluster(Scenario scenario) {
         return scenario.aCluster().secured().withQuickChecks().with("--history-streams", "0");
     }
 
@@ -88,7 +89,7 @@ final class PeerWorkload implements AutoCloseable {
      *
      * @param queueLogs how many times the jobs must have filled the log of their queue in the end
      */
-    void prepare(int queueLogs) throws IOException {
+    public void prepare(int queueLogs) throws IOException {
         Files.createDirectories(state);
         cluster.addAdmin(admin.endpoint());
         cluster.addMembers(admin, identities);
@@ -110,12 +111,12 @@ final class PeerWorkload implements AutoCloseable {
     }
 
     /** Lets the first peer resize the queues all along. Call it after {@link #prepare}, and only if no node is older. */
-    void addResizes() {
+    public void addResizes() {
         kinds.put("resizes", new ResizeTraffic(queues.get(0), queues.get(1)));
     }
 
     /** Sets the peers to work, and returns when each has done some work of each kind. */
-    void begin() {
+    public void begin() {
         // One kind after the other: dozens of TLS handshakes at once time out in processes that have just started.
         kinds.forEach((name, kind) -> {
             List<TrafficLoop> ofKind = IntStream.range(0, PEERS)
@@ -166,17 +167,17 @@ final class PeerWorkload implements AutoCloseable {
     }
 
     /** Returns the messages whose history has a stream of its own. */
-    MessageTraffic messages() {
+    public MessageTraffic messages() {
         return (MessageTraffic) Objects.requireNonNull(kinds.get("messages"));
     }
 
     /** Returns the node to which a peer has connected last. The first peer is 0. */
-    ClusterNode nodeOf(int peer) {
+    public ClusterNode nodeOf(int peer) {
         return cluster.nodeAt(URI.create(Objects.requireNonNull(servers.get(peer))));
     }
 
     /** Admits a further user, and returns a new room of the first peer with that user in it. */
-    BusRoom roomWith(Identity guest, RoomPolicy policy) {
+    public BusRoom roomWith(Identity guest, RoomPolicy policy) {
         cluster.addMembers(admin, List.of(guest));
         BusRoom room = roomOf(clients.subList(0, 1), policy).get(0);
         invite(room, guest.endpoint());
@@ -211,7 +212,7 @@ final class PeerWorkload implements AutoCloseable {
     }
 
     /** Opens a room that has listed the member since then. */
-    static BusRoom awaitRoom(UnibusClient member, RoomId room, long invitedNanos) {
+    public static BusRoom awaitRoom(UnibusClient member, RoomId room, long invitedNanos) {
         return Retries.value("room " + room + " to open", LIMIT, () -> open(member, room, invitedNanos));
     }
 
@@ -230,7 +231,7 @@ final class PeerWorkload implements AutoCloseable {
     }
 
     /** Runs a fault with work that a congested link can carry. The usual work offers several times its rate. */
-    void withSmallWork(Runnable fault) {
+    public void withSmallWork(Runnable fault) {
         setSmall(true);
         awaitProgress("with small work");
         fault.run();
@@ -242,12 +243,12 @@ final class PeerWorkload implements AutoCloseable {
     }
 
     /** Makes each peer that rests begin a piece of each kind now. */
-    void wakeAll() {
+    public void wakeAll() {
         loops.forEach(ofKind -> ofKind.forEach(TrafficLoop::wake));
     }
 
     /** Waits until each peer has completed work of each kind that it began after this call. */
-    void awaitProgress(String when) {
+    public void awaitProgress(String when) {
         long now = System.nanoTime();
         List<Long> waits = new ArrayList<>();
         for (List<TrafficLoop> ofKind : loops) {
@@ -258,7 +259,7 @@ final class PeerWorkload implements AutoCloseable {
     }
 
     /** Waits like {@link #awaitProgress}, but for all kinds at once, since they wait for the links and not for a processor. */
-    void awaitProgressOnSlowLinks(String when) {
+    public void awaitProgressOnSlowLinks(String when) {
         long now = System.nanoTime();
         wakeAll();
         Duration took = awaitSuccess(loops.stream().flatMap(List::stream).toList(), now, LIMIT, when);
@@ -282,7 +283,7 @@ final class PeerWorkload implements AutoCloseable {
     }
 
     /** Stops the work, fails if a promise was broken, and returns the counts in words. */
-    String stopAndJudge() {
+    public String stopAndJudge() {
         stopped = true;
         wakeAll();
         workers.awaitEnd(PROGRESS_LIMIT);
@@ -292,7 +293,7 @@ final class PeerWorkload implements AutoCloseable {
     }
 
     /** Closes the peers after {@link #stopAndJudge}, runs a restore into a new cluster, and fails if that lacks something. */
-    void judgeAfter(Runnable restore) {
+    public void judgeAfter(Runnable restore) {
         clients.forEach(UnibusClient::close);
         restore.run();
         try (UnibusClient reader = latecomer()) {

@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
  * Users and rooms that a store gets before the clients of a test come. One identity owns all rooms, and each room has
  * some of the users as members, with their sealed keys. Every other room has a chain; the rest are as 0.0 made them.
  */
-final class Population implements SnapshotSource {
+public final class Population implements SnapshotSource {
     private static final int MEMBERS = 4;
     /**
      * The number of records of two users and two rooms: each member has a membership and a sealed key, and in one of
@@ -63,7 +63,7 @@ final class Population implements SnapshotSource {
     }
 
     /** Returns a population of at most {@code count} records, and nearly as many. */
-    static Population of(int count, Random random) {
+    public static Population of(int count, Random random) {
         Population population = new Population(Identity.generate(Randoms.secure(random)));
         Instant now = Instant.ofEpochMilli(System.currentTimeMillis());
         int size = 2 * (count / RECORDS_OF_TWO_ROOMS);
@@ -138,7 +138,7 @@ final class Population implements SnapshotSource {
         return FakeKey.of(owner.endpoint(), Epoch.FIRST.number(), recipient, random);
     }
 
-    List<Endpoint> users() {
+    public List<Endpoint> users() {
         return users;
     }
 
@@ -146,7 +146,7 @@ final class Population implements SnapshotSource {
      * Writes the population to a cluster in which nothing was written yet, with the command that an operator restores
      * one with.
      */
-    void settleIn(Cluster cluster, Scenario scenario) {
+    public void settleIn(Cluster cluster, Scenario scenario) {
         settle(
                 scenario,
                 "--nats-url",
@@ -156,7 +156,7 @@ final class Population implements SnapshotSource {
     }
 
     /** Writes the population to the store of a single node. */
-    void settleIn(Path database, Scenario scenario) {
+    public void settleIn(Path database, Scenario scenario) {
         settle(scenario, "--db", database.toString());
     }
 
@@ -172,7 +172,7 @@ final class Population implements SnapshotSource {
     }
 
     /** Requires that a node shows all rooms, with the links of their chains. */
-    void requireRooms(ClusterNode node) {
+    public void requireRooms(ClusterNode node) {
         assertThat(roomsShownBy(node)).as("settled rooms that %s shows", node).isEqualTo(rooms);
         ControlPlaneClient client = ControlPlaneClient.of(node.url(), owner);
         for (RoomId id : rooms) {
@@ -183,7 +183,7 @@ final class Population implements SnapshotSource {
     }
 
     /** Returns the rooms of the population that a node shows now. */
-    Set<RoomId> roomsShownBy(ClusterNode node) {
+    public Set<RoomId> roomsShownBy(ClusterNode node) {
         return new NodeView(node.url(), List.of(owner)).roomsOf(owner.endpoint());
     }
 

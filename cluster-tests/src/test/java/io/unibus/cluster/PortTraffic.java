@@ -61,8 +61,8 @@ final class PortTraffic implements PeerTraffic {
         }
         for (int peer = 0; peer < rooms.size(); peer++) {
             RemotePort port = find(rooms.get(peer), "echo-" + (peer + 1) % rooms.size(), state);
-            traffic.listeners.add(
-                    TcpListener.start(LoopbackAddress.parse("127.0.0.1:0"), port, PortTraffic::logTrouble));
+            traffic.listeners.add(TcpListener.start(
+                    LoopbackAddress.parse("127.0.0.1:0"), port, /* admitsAnyOrigin= */ false, PortTraffic::logTrouble));
         }
         return traffic;
     }

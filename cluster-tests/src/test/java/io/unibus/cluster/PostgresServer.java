@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A PostgreSQL server on a loopback address of its own, which ends with its scenario. Its user {@code postgres} needs no password. */
-final class PostgresServer {
+public final class PostgresServer {
     private final SdkTools tools;
     private final Path programs;
     private final Path directory;
@@ -25,7 +25,7 @@ final class PostgresServer {
     }
 
     /** Returns the directory of the server's programs, or skips the test. */
-    static Path programs(Scenario scenario) throws IOException {
+    public static Path programs(Scenario scenario) throws IOException {
         ProcessBuilder search =
                 new ProcessBuilder("sh", "-c", "command -v initdb || ls /usr/lib/postgresql/*/bin/initdb");
         Optional<String> initdb = scenario.unibus()
@@ -37,7 +37,7 @@ final class PostgresServer {
         return Path.of(initdb.orElseThrow()).toRealPath().resolveSibling("");
     }
 
-    static PostgresServer start(Scenario scenario) throws IOException {
+    public static PostgresServer start(Scenario scenario) throws IOException {
         Path programs = programs(scenario);
         Path directory =
                 Files.createTempDirectory("postgres"); // the user nobody may not reach the scenario's directory
@@ -50,12 +50,12 @@ final class PostgresServer {
         return server;
     }
 
-    String url() {
+    public String url() {
         return "jdbc:postgresql://" + host + "/postgres?user=postgres";
     }
 
     /** Returns the rows of a query, with a bar between their columns. */
-    String query(String sql) {
+    public String query(String sql) {
         return run("psql", "-XAt", "-Upostgres", "-h" + host, "-c", sql).strip();
     }
 

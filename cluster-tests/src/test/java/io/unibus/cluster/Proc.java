@@ -18,12 +18,12 @@ import java.util.function.Predicate;
  * A process as {@code /proc} shows it, or as Java does on other systems. Its start time tells it from a later process with
  * the same pid. Zombies are not seen: they run nothing and hold nothing.
  */
-record Proc(long pid, long startTime, Path executable, String commandLine) {
+public record Proc(long pid, long startTime, Path executable, String commandLine) {
     private static final int START_TIME = 19; // of the fields after the command's name; proc(5) calls it 22
     private static final String LISTEN = "0A";
     private static final boolean HAS_PROC = Files.exists(Path.of("/proc/self"));
 
-    static Optional<Proc> of(long pid) {
+    public static Optional<Proc> of(long pid) {
         return HAS_PROC ? fromProc(pid) : ProcessHandle.of(pid).flatMap(Proc::fromHandle);
     }
 
@@ -53,7 +53,7 @@ record Proc(long pid, long startTime, Path executable, String commandLine) {
     }
 
     /** Returns all processes but this one whose program lies in that directory, or whose command line names it. */
-    static List<Proc> touching(Path directory) {
+    public static List<Proc> touching(Path directory) {
         return all(proc -> proc.executable().startsWith(directory)
                 || proc.commandLine().contains(directory.toString() + "/")
                 || proc.commandLine().endsWith(directory.toString())
@@ -61,7 +61,7 @@ record Proc(long pid, long startTime, Path executable, String commandLine) {
     }
 
     /** Returns the servers that run from that data directory. */
-    static List<Proc> serversOf(Path dataDirectory) {
+    public static List<Proc> serversOf(Path dataDirectory) {
         Path programs = dataDirectory.resolve("bin");
         return all(proc -> proc.executable().startsWith(programs));
     }
@@ -75,14 +75,14 @@ record Proc(long pid, long startTime, Path executable, String commandLine) {
                 .toList();
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return of(pid).filter(now -> now.startTime() == startTime).isPresent();
     }
 
     /**
      * Returns the addresses where it accepts TCP connections, in the kernel's form: address and port in hexadecimal.
      */
-    List<String> listeningAddresses() {
+    public List<String> listeningAddresses() {
         Set<String> sockets = new HashSet<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "fd"))) {
             for (Path file : files) {
@@ -101,14 +101,14 @@ record Proc(long pid, long startTime, Path executable, String commandLine) {
     }
 
     /** Kills the process with SIGKILL. The caller must have started it, or own the directory in which it works. */
-    void kill() {
+    public void kill() {
         if (isRunning()) {
             ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
         }
     }
 
     /** Pauses the process with SIGSTOP, under the same condition as {@link #kill}. */
-    void pause() {
+    public void pause() {
         signal("STOP");
     }
 
@@ -118,12 +118,12 @@ record Proc(long pid, long startTime, Path executable, String commandLine) {
     }
 
     /** Sends SIGTERM to another process and then to this one, in one command, so that neither can end the other first. */
-    void terminateWith(long other) {
+    public void terminateWith(long other) {
         signal("TERM " + other);
     }
 
     /** Continues the process with SIGCONT. */
-    void resume() {
+    public void resume() {
         signal("CONT");
     }
 

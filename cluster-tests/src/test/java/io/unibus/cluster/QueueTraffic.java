@@ -26,9 +26,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * Jobs that pass through a small queue, whose log is trimmed many times while a job for next month waits. Each accepted job gets one
  * result, no attempt runs twice, and the waiting job stays.
  */
-final class QueueTraffic implements PeerTraffic {
+public final class QueueTraffic implements PeerTraffic {
     private static final long QUEUE_BYTES = 2L << 20;
-    static final RoomPolicy POLICY = RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(24), QUEUE_BYTES));
+    public static final RoomPolicy POLICY =
+            RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(24), QUEUE_BYTES));
 
     private static final long LOG_BYTES = 4 * QUEUE_BYTES;
     private static final int JOB_BYTES = 32 << 10;

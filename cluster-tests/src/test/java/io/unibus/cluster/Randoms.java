@@ -4,10 +4,10 @@ import java.security.SecureRandom;
 import java.util.Random;
 
 /** Turns repeatable random numbers into the form from which keys are made. */
-final class Randoms {
+public final class Randoms {
     private Randoms() {}
 
-    static SecureRandom secure(Random random) {
+    public static SecureRandom secure(Random random) {
         return new SecureRandom() {
             private static final long serialVersionUID = 1L;
 

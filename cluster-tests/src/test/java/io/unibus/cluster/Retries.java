@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** Repeats a request while the cluster is unavailable, as a program does. At the time limit, it fails with the last answer. */
-final class Retries {
+public final class Retries {
     private static final Duration LIMIT = TierLimit.ofSeconds(90);
     private static final Duration PAUSE = Duration.ofMillis(200);
     private static final int UNAVAILABLE = 503;
@@ -16,7 +16,7 @@ final class Retries {
     private Retries() {}
 
     /** Returns the result of a request that may be carried out twice. A {@link SetbackException} also repeats it. */
-    static <T> T value(String what, Supplier<T> request) {
+    public static <T> T value(String what, Supplier<T> request) {
         return value(what, LIMIT, request);
     }
 
@@ -42,7 +42,7 @@ final class Retries {
      *
      * @param alreadyDone the code with which a node refuses a repetition if an earlier attempt was carried out
      */
-    static void change(String what, String alreadyDone, Runnable request) {
+    public static void change(String what, String alreadyDone, Runnable request) {
         change(what, alreadyDone, LIMIT, request);
     }
 

@@ -16,13 +16,13 @@ import java.util.List;
  * @param links the links with the numbers 1, 2, 3, ...
  * @param state the state after the last of them
  */
-record RoomChain(List<RoomLink> links, ChainState state) {
-    RoomChain {
+public record RoomChain(List<RoomLink> links, ChainState state) {
+    public RoomChain {
         links = List.copyOf(links);
     }
 
     /** Verifies links that somebody shows; fails at the first that breaks a rule. */
-    static RoomChain verified(RoomId id, List<RoomLink> links) {
+    public static RoomChain verified(RoomId id, List<RoomLink> links) {
         assertThat(links).as("links of %s", id).isNotEmpty();
         ChainState state = begun(links.get(0));
         assertThat(state.room()).as("the room of the links of %s", id).isEqualTo(id);
@@ -33,7 +33,7 @@ record RoomChain(List<RoomLink> links, ChainState state) {
     }
 
     /** Returns the chain after one more link. */
-    RoomChain followedBy(RoomLink next) {
+    public RoomChain followedBy(RoomLink next) {
         List<RoomLink> more = new ArrayList<>(links);
         more.add(next);
         return new RoomChain(more, followed(state, next));

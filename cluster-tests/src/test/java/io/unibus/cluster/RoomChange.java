@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * @param outcome the outcome as far as the client knows it
  * @param answer the answer with which it was refused; empty when it was not
  */
-record RoomChange(RoomLink link, Map<Endpoint, SealedKey> keys, Outcome outcome, String answer) {
+public record RoomChange(RoomLink link, Map<Endpoint, SealedKey> keys, Outcome outcome, String answer) {
 
     enum Kind {
         CREATE,
@@ -34,7 +34,7 @@ record RoomChange(RoomLink link, Map<Endpoint, SealedKey> keys, Outcome outcome,
         REFUSED
     }
 
-    RoomChange {
+    public RoomChange {
         keys = Map.copyOf(keys);
     }
 

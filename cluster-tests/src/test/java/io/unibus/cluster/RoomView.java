@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The rooms as a store or a node shows them, for comparison with what they must be. Thread-safe. */
-interface RoomView {
+public interface RoomView {
     /**
      * Returns a room; empty when it does not exist.
      *

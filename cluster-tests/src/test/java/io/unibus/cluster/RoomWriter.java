@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * also those of a node that was unavailable at the time; what reached no node is not. A change follows the chain as
  * this writer has last read or changed it. Used by one thread.
  */
-final class RoomWriter {
+public final class RoomWriter {
     private final ClusterClient client;
     private final Ledgers ledgers;
     private final Random random;
@@ -39,7 +39,7 @@ final class RoomWriter {
     private final ClientChains chains;
     private final Map<RoomId, CreationNonce> nonces = new HashMap<>();
 
-    RoomWriter(ClusterClient client, Ledgers ledgers, Random random) {
+    public RoomWriter(ClusterClient client, Ledgers ledgers, Random random) {
         this.client = client;
         this.ledgers = ledgers;
         this.random = random;
@@ -48,7 +48,7 @@ final class RoomWriter {
     }
 
     /** Returns the id of a room that only this writer can create. */
-    RoomId freshId() {
+    public RoomId freshId() {
         CreationNonce nonce = links.freshNonce();
         RoomId id = ChainRoomId.derive(client.caller(), nonce);
         nonces.put(id, nonce);
@@ -56,7 +56,7 @@ final class RoomWriter {
     }
 
     /** @param id an id from {@link #freshId} */
-    boolean create(RoomId id, Optional<Subject> subject) {
+    public boolean create(RoomId id, Optional<Subject> subject) {
         CreationNonce nonce = Optional.ofNullable(nonces.get(id)).orElseThrow();
         RoomChange change = links.create(nonce, subject, key(1, client.caller()));
         CreateRoomRequest request =
@@ -76,11 +76,11 @@ final class RoomWriter {
     }
 
     /** Reads the links that others have added to the chain of a room. */
-    void readChain(RoomId id) {
+    public void readChain(RoomId id) {
         chains.read(id);
     }
 
-    boolean invite(RoomId id, long epoch, Endpoint endpoint, MemberRole role) {
+    public boolean invite(RoomId id, long epoch, Endpoint endpoint, MemberRole role) {
         SealedKey key = key(epoch, endpoint);
         RoomChange change = links.invite(chains.seen(id), epoch, endpoint, role, key);
         InviteRequest request = new InviteRequest(endpoint, role, new Epoch(epoch), Optional.of(key), linkOf(change));
@@ -97,7 +97,7 @@ final class RoomWriter {
     }
 
     /** Begins {@code epoch} with new keys for those who remain, and removes those who leave. */
-    boolean rekey(RoomId id, long epoch, Collection<Endpoint> remaining, Collection<Endpoint> leaving) {
+    public boolean rekey(RoomId id, long epoch, Collection<Endpoint> remaining, Collection<Endpoint> leaving) {
         Map<Endpoint, SealedKey> keys =
                 remaining.stream().collect(Collectors.toMap(Function.identity(), member -> key(epoch, member)));
         RoomChange change = links.rekey(chains.seen(id), epoch, keys, leaving);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * that no process is left, and that no log has an ERROR that the test did not announce. When a test fails, it keeps the
  * directory, with a thread dump of each node, and prints its path.
  */
-final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+public final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     private static final Pattern TROUBLE =
             Pattern.compile("^\\S+Z ERROR .*|^Exception in thread .*|.*unexpected failure; please report.*");
     private static final Pattern WARNING = Pattern.compile("^\\S+Z (WARN|ERROR) ");
@@ -70,51 +70,51 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
         Files.createDirectory(logs());
     }
 
-    Path root() {
+    public Path root() {
         return Optional.ofNullable(root).orElseThrow();
     }
 
-    Path logs() {
+    public Path logs() {
         return root().resolve("logs");
     }
 
     /** Returns a path in the directory of the test. Nothing need be there. */
-    Path directory(String name) {
+    public Path directory(String name) {
         return root().resolve(name);
     }
 
     /** Returns the options of a single node. Only in the full tier does it have the product's short {@code --op-timeout}. */
-    NodeProcess.Builder aNode() {
+    public NodeProcess.Builder aNode() {
         NodeProcess.Builder node = new NodeProcess.Builder(this);
         return FullTier.isRunning() ? node : node.environment("UNIBUS_OP_TIMEOUT", Unibus.LONG_OP_TIMEOUT);
     }
 
-    Cluster.Builder aCluster() {
+    public Cluster.Builder aCluster() {
         return new Cluster.Builder(this);
     }
 
-    Unibus unibus() {
+    public Unibus unibus() {
         return new Unibus(logs());
     }
 
     /** Puts an admin on the allowlist of the node in {@code data}, whether or not it runs. */
-    void addAdmin(Endpoint endpoint) {
+    public void addAdmin(Endpoint endpoint) {
         String data = directory("data").toString();
         String handle = "admin-" + endpoint.nkey().substring(50);
         Unibus.runInProcess("user", "add", endpoint.nkey(), "--handle", handle, "--admin", "--data-dir", data);
     }
 
     /** Allows errors in the logs whose lines contain this text. */
-    void expectError(String text) {
+    public void expectError(String text) {
         expectedErrors.add(Pattern.compile(Pattern.quote(text)));
     }
 
     /** Closes something after the nodes have ended, also when the test failed. What was added last is closed first. */
-    void closeAfterwards(AutoCloseable closer) {
+    public void closeAfterwards(AutoCloseable closer) {
         closers.add(0, closer);
     }
 
-    String nextName(String kind) {
+    public String nextName(String kind) {
         return kind + "-" + names.incrementAndGet();
     }
 
@@ -240,7 +240,7 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
     }
 
     /** Deletes a directory with all that is in it. */
-    static void delete(Path root) {
+    public static void delete(Path root) {
         try {
             Files.walkFileTree(root, new SimpleFileVisitor<>() {
                 @Override

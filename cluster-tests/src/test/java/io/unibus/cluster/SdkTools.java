@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Runs the machine's Python and Node.js with the libraries in {@code sdk} and the {@code unibus} of this build. */
-final class SdkTools {
-    static final Path PYTHON = Unibus.root().resolve("sdk/python");
-    static final Path TYPESCRIPT = Unibus.root().resolve("sdk/typescript");
+public final class SdkTools {
+    public static final Path PYTHON = Unibus.root().resolve("sdk/python");
+    public static final Path TYPESCRIPT = Unibus.root().resolve("sdk/typescript");
 
     /** A whole suite can take more than ten minutes on a slow and loaded machine. Each of its tests has a limit of its own. */
     private static final Duration LIMIT = Duration.ofMinutes(20);
@@ -27,29 +27,29 @@ final class SdkTools {
     private final Scenario scenario;
     private boolean sharesGateways;
 
-    SdkTools(Scenario scenario) {
+    public SdkTools(Scenario scenario) {
         this.scenario = scenario;
     }
 
     /** Makes the suites connect through one shared gateway for each user. */
-    void shareGateways() {
+    public void shareGateways() {
         sharesGateways = true;
     }
 
     /** Skips the test on a machine without a suitable Python. */
-    void assumePython() {
+    public void assumePython() {
         assumeTrue(
                 succeeds("python3", "-c", "import sys; sys.exit(sys.version_info < (3, 10))"),
                 "there is no python3 of version 3.10 or newer");
     }
 
     /** Returns a program of the versions that {@code .ci/run} installs, or skips the test. */
-    static Path pinned(String name) {
+    public static Path pinned(String name) {
         return pinned("MCP_TEST_TOOLS", name);
     }
 
     /** Returns a program of the installation that an environment variable names, or skips the test. */
-    static Path pinned(String variable, String name) {
+    public static Path pinned(String variable, String name) {
         Path program = Path.of(System.getenv().getOrDefault(variable, "."), "bin", name)
                 .toAbsolutePath();
         assumeTrue(Files.isExecutable(program), "this test needs " + name + " in $" + variable + "/bin");
@@ -57,7 +57,7 @@ final class SdkTools {
     }
 
     /** Installs the compiler of the TypeScript library, once for each package.json, or skips the test. */
-    void installTypeScriptTools() throws IOException, InterruptedException {
+    public void installTypeScriptTools() throws IOException, InterruptedException {
         assumeTrue(
                 succeeds("node", "-e", "process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)")
                         && succeeds("sh", "-c", "command -v npm"),
@@ -66,7 +66,7 @@ final class SdkTools {
     }
 
     /** Builds the package elsewhere than in its own directory, where its tests may be building it. */
-    void buildTypeScriptInto(Path directory) throws IOException {
+    public void buildTypeScriptInto(Path directory) throws IOException {
         run(
                 TYPESCRIPT,
                 "node_modules/.bin/tsc",
@@ -76,7 +76,7 @@ final class SdkTools {
     }
 
     /** Builds the package of another tree, whose types this compiler need not accept. */
-    void buildTypeScriptInto(Path directory, Path library) throws IOException {
+    public void buildTypeScriptInto(Path directory, Path library) throws IOException {
         String target = directory.resolve("dist").toString();
         run(
                 TYPESCRIPT,
@@ -92,7 +92,7 @@ final class SdkTools {
     }
 
     /** Writes the bundles into a directory. The arguments name the JDK to {@code bundle.py}. */
-    void buildBundles(Path directory, String... jdk) throws IOException, InterruptedException {
+    public void buildBundles(Path directory, String... jdk) throws IOException, InterruptedException {
         installTypeScriptTools();
         buildTypeScriptInto(directory.resolve("package"));
         run(directory, "tar", "-czf", "small.tgz", "package");
@@ -104,7 +104,7 @@ final class SdkTools {
     }
 
     /** Returns the newest JDK beside that of the tests, or skips the test. */
-    Path newestJdk() throws IOException {
+    public Path newestJdk() throws IOException {
         Path own = Path.of(System.getProperty("java.home"));
         assumeTrue(Files.isExecutable(own.resolve("bin/jlink")), "this test needs jlink");
         try (Stream<Path> homes = Files.list(own.resolve(".."))) {
@@ -114,16 +114,16 @@ final class SdkTools {
         }
     }
 
-    int featureOf(Path jdk) {
+    public int featureOf(Path jdk) {
         return Runtime.Version.parse(run(jdk, "bin/jlink", "--version").strip()).feature();
     }
 
     /** Runs a command to its end, requires its success, and returns all that it printed. */
-    String run(Path directory, String... command) {
+    public String run(Path directory, String... command) {
         return run(builder(List.of(command)).directory(directory.toFile()));
     }
 
-    String run(ProcessBuilder builder) {
+    public String run(ProcessBuilder builder) {
         Unibus.Result result = scenario.unibus().run(builder, LIMIT);
         String printed = result.output() + result.errors();
         assertThat(result.exitCode())
@@ -133,7 +133,7 @@ final class SdkTools {
     }
 
     /** Returns a command that finds the launcher and the Python library. */
-    ProcessBuilder builder(List<String> command) {
+    public ProcessBuilder builder(List<String> command) {
         ProcessBuilder builder = scenario.unibus().builder(List.of());
         Path launcher = Path.of(builder.command().get(0));
         Map<String, String> environment = builder.environment();

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Lines that nats-server logs as errors and that a test provokes. */
-final class ServerErrors {
+public final class ServerErrors {
     /** The port of a child that died was taken before the next one began. */
-    static final String PORT_TAKEN = "Error listening on port";
+    public static final String PORT_TAKEN = "Error listening on port";
 
     /**
      * The errors of a server that lost its disk, when it gives up catching up because much is written or the leader is

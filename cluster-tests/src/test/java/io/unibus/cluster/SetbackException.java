@@ -1,14 +1,14 @@
 package io.unibus.cluster;
 
 /** A failure that breaks no promise while a fault lasts. If work never gets beyond it, the test names it as the cause. */
-final class SetbackException extends RuntimeException {
+public final class SetbackException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    SetbackException(String message) {
+    public SetbackException(String message) {
         super(message);
     }
 
-    SetbackException(String what, Throwable cause) {
+    public SetbackException(String what, Throwable cause) {
         super(what + ": " + cause, cause);
     }
 }

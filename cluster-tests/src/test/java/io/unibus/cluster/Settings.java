@@ -7,27 +7,27 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /** The system properties that make a test longer, or repeat one. */
-final class Settings {
+public final class Settings {
     private Settings() {}
 
     /** Returns how often the Java process is killed. */
-    static int killRounds() {
+    public static int killRounds() {
         return Integer.getInteger("unibus.kill.rounds", FullTier.size(3, 6));
     }
 
     /** Returns how long many clients work at once. */
-    static Duration load() {
+    public static Duration load() {
         return Duration.ofSeconds(Long.getLong("unibus.load.seconds", FullTier.size(4, 8)));
     }
 
     /** Returns how long random faults go on. */
-    static Duration chaos() {
+    public static Duration chaos() {
         return Duration.ofSeconds(
                 Math.round(60 * Double.parseDouble(System.getProperty("unibus.chaos.minutes", "0.5"))));
     }
 
     /** Returns the kinds of faults: those of a list with commas, or else all in {@code dev/full}, and four in CI. */
-    static List<FaultKind> chaosKinds() {
+    public static List<FaultKind> chaosKinds() {
         String usual = FullTier.isRunning() ? "" : "KILL_HOST,ISOLATE,WIPE,STOP";
         String names = System.getProperty("unibus.chaos.kinds", usual);
         return names.isEmpty()
@@ -36,7 +36,7 @@ final class Settings {
     }
 
     /** Returns whether the fault suite has a phase: one of a list with commas, or else any, but only the first two in CI. */
-    static boolean runs(SuitePhase phase) {
+    public static boolean runs(SuitePhase phase) {
         String names = System.getProperty("unibus.phases", "");
         return names.isEmpty()
                 ? phase == SuitePhase.FAULTS || phase == SuitePhase.HARM || FullTier.isRunning()
@@ -52,27 +52,27 @@ final class Settings {
     }
 
     /** Returns how often each fault of a node is repeated. */
-    static int rounds() {
+    public static int rounds() {
         return Integer.getInteger("unibus.rounds", 1);
     }
 
     /** Returns how many harms to disks the fault suite causes in place of its other faults; 0 if it causes those. */
-    static int harms() {
+    public static int harms() {
         return Integer.getInteger("unibus.harms", 0);
     }
 
     /** Returns how often somebody is revoked, or let into a room, while connected. */
-    static int revocations() {
+    public static int revocations() {
         return Integer.getInteger("unibus.revocations", FullTier.size(3, 5));
     }
 
     /** Returns how often a stranger tries to log in, and fails. */
-    static int refusedLogins() {
+    public static int refusedLogins() {
         return Integer.getInteger("unibus.refused.logins", 1_000);
     }
 
     /** Returns how many damaged requests a node is sent over HTTP; on the bus it gets a tenth as many lines. */
-    static int fuzzedRequests() {
+    public static int fuzzedRequests() {
         return Integer.getInteger("unibus.fuzz.requests", 5_000);
     }
 
@@ -80,57 +80,57 @@ final class Settings {
      * Returns a generator that makes the same choices in every run. When a number of requests is given, it makes new
      * ones, to find new damage.
      */
-    static Random fuzzRandom() {
+    public static Random fuzzRandom() {
         return System.getProperty("unibus.fuzz.requests") == null ? random() : random(System.nanoTime());
     }
 
     /** Returns how often the certificate of the nodes is renewed. */
-    static int renewals() {
+    public static int renewals() {
         return Integer.getInteger("unibus.renewals", FullTier.size(1, 2));
     }
 
     /** Returns how many connections of other users each node has meanwhile. */
-    static int crowd() {
+    public static int crowd() {
         return Integer.getInteger("unibus.crowd", 50);
     }
 
     /** Returns how many connections of jnats each node has over TLS, of which each takes eight threads of the test. */
-    static int crowdOverTls() {
+    public static int crowdOverTls() {
         return Integer.getInteger("unibus.crowd", 10);
     }
 
     /** Returns how often a member is removed while all others speak. */
-    static int removals() {
+    public static int removals() {
         return Integer.getInteger("unibus.removals", FullTier.size(1, 2));
     }
 
     /** Returns how often a bot is killed that goes on where it was. */
-    static int botKills() {
+    public static int botKills() {
         return Integer.getInteger("unibus.bot.kills", FullTier.size(2, 5));
     }
 
     /** Returns how many jobs are done while their workers, their submitter and a node are killed. */
-    static int jobs() {
+    public static int jobs() {
         return Integer.getInteger("unibus.jobs", 60);
     }
 
     /** Returns how often two nodes race to change the key of one room. */
-    static int races() {
+    public static int races() {
         return Integer.getInteger("unibus.races", FullTier.size(20, 50));
     }
 
     /** Returns how many records the buckets have when they get more replicas. */
-    static int records() {
+    public static int records() {
         return Integer.getInteger("unibus.records", 2_000);
     }
 
     /** Returns how long decisions are asked for on a node without a quorum. */
-    static Duration quorumLoss() {
+    public static Duration quorumLoss() {
         return Duration.ofSeconds(Long.getLong("unibus.quorum.seconds", 6));
     }
 
     /** Returns a generator with the seed {@code -Dunibus.seed}, or else with the same one in every run. */
-    static Random random() {
+    public static Random random() {
         return random(1);
     }
 

@@ -5,10 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Copies the sources of this tree into a git repository of their own, as a user would clone them, also what is not committed. */
-final class SourceCopy {
+public final class SourceCopy {
     private SourceCopy() {}
 
-    static Path into(Path directory, SdkTools tools) throws IOException {
+    public static Path into(Path directory, SdkTools tools) throws IOException {
         Files.createDirectories(directory);
         tools.run(Unibus.root(), "bash", "-ec", """
                 git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -cT - | tar -xC "$0"

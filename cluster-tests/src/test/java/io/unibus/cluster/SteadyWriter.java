@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * longest time between two of them shows how long writes failed. Used by one thread, except for
  * {@link #acknowledgements}.
  */
-final class SteadyWriter implements Runnable {
+public final class SteadyWriter implements Runnable {
     private static final int CHANGES_PER_ROOM = 60;
 
     private final int node;
@@ -43,12 +43,12 @@ final class SteadyWriter implements Runnable {
         this.goesOn = goesOn;
     }
 
-    int node() {
+    public int node() {
         return node;
     }
 
     /** Returns the times when changes were acknowledged, in order, on the clock of {@link System#nanoTime}. */
-    MomentSeries acknowledgements() {
+    public MomentSeries acknowledgements() {
         return acknowledgements;
     }
 

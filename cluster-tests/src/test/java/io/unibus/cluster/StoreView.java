@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The rooms in a store, with the keys of present and former members. */
-record StoreView(Store store) implements RoomView {
+public record StoreView(Store store) implements RoomView {
     private static final int LINKS_AT_ONCE = 1_000;
 
     @Override

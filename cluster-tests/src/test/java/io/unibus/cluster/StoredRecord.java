@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** The place of a record in a block of nats-server, or of a whole snapshot. It is found without the node's own reader of blocks. */
-record StoredRecord(Path file, long sequence, int offset, int length) {
+public record StoredRecord(Path file, long sequence, int offset, int length) {
     /** The length of 4 bytes, the sequence of 8, the time of 8 and the length of the subject of 2. */
     private static final int HEAD_BYTES = 22;
 
@@ -31,12 +31,12 @@ record StoredRecord(Path file, long sequence, int offset, int length) {
     private static final int SEQUENCE_BITS = 62;
 
     /** Returns the record with this sequence in the directory of a stream or Raft group, or else the one nearest to it. */
-    static Optional<StoredRecord> nearest(Path directory, long sequence) throws IOException {
+    public static Optional<StoredRecord> nearest(Path directory, long sequence) throws IOException {
         return allIn(directory).stream().min(Comparator.comparingLong(record -> Math.abs(record.sequence - sequence)));
     }
 
     /** Returns a hash of each record by its sequence, in a stream from which nothing is removed. Replicas have equal hashes. */
-    static SortedMap<Long, Integer> hashesIn(Path directory) {
+    public static SortedMap<Long, Integer> hashesIn(Path directory) {
         SortedMap<Long, Integer> hashes = new TreeMap<>();
         try {
             for (StoredRecord record : allIn(directory)) {
@@ -62,7 +62,7 @@ record StoredRecord(Path file, long sequence, int offset, int length) {
         return records;
     }
 
-    static Optional<StoredRecord> newestSnapshot(Path group) {
+    public static Optional<StoredRecord> newestSnapshot(Path group) {
         return filesIn(group.resolve("snapshots")).stream()
                 .filter(file -> file.getName().matches("snap\\.\\d+\\.\\d+"))
                 .max(Comparator.comparingLong(File::lastModified))
@@ -71,7 +71,7 @@ record StoredRecord(Path file, long sequence, int offset, int length) {
     }
 
     /** Returns the size of all files below a directory, in which a server may be at work. */
-    static long bytesBelow(Path directory) {
+    public static long bytesBelow(Path directory) {
         return filesIn(directory).stream()
                 .mapToLong(file -> file.isDirectory() ? bytesBelow(file.toPath()) : file.length())
                 .sum();
@@ -107,7 +107,7 @@ record StoredRecord(Path file, long sequence, int offset, int length) {
     }
 
     /** Damages the file in place, as a disk does, and returns false if the server has removed the record meanwhile. */
-    boolean damage(DiskHarm.Way way, Random random) throws IOException {
+    public boolean damage(DiskHarm.Way way, Random random) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             return switch (way) {
                 case FLIP -> flip(channel, offset + random.nextInt(length / 2, length), random);

@@ -1,7 +1,7 @@
 package io.unibus.cluster;
 
 /** A part of the fault suite that can run without the others. The suite runs them in this order. */
-enum SuitePhase {
+public enum SuitePhase {
     /** Each {@link FaultKind}. */
     FAULTS,
     /** Damage to one disk while all other nodes run. */

@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /** Prints what a test does and sees, with times in the form of the nodes' logs, so that both can be read side by side. */
-final class Timeline {
+public final class Timeline {
     private Timeline() {}
 
-    static void print(String event) {
+    public static void print(String event) {
         System.out.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + event);
     }
 }

@@ -15,39 +15,39 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** The command {@code bin/unibus} with the jar of this build, on the Java that runs the tests. */
-final class Unibus {
+public final class Unibus {
     private static final Path ROOT =
             Path.of(System.getProperty("unibus.root", "..")).toAbsolutePath().normalize();
 
     private final Path logs;
 
     /** The Java options of a node whose test waits for a pass of a keeper. */
-    static final String QUICK_KEEPERS = ChildJava.COMPILER_OPTIONS + " -Dunibus.keeper.period-millis=500";
+    public static final String QUICK_KEEPERS = ChildJava.COMPILER_OPTIONS + " -Dunibus.keeper.period-millis=500";
 
     /** The Java options of a node that checks its disk again and again. */
     static final String QUICK_CHECKS =
             ChildJava.COMPILER_OPTIONS + " -Dunibus.verify.period-millis=" + DamageReports.PERIOD.toMillis();
 
     /** The {@code --op-timeout} of a node whose test is not about time-outs. The client library gives up after ten seconds. */
-    static final String LONG_OP_TIMEOUT = "9s";
+    public static final String LONG_OP_TIMEOUT = "9s";
 
     Unibus(Path logs) {
         this.logs = logs;
     }
 
     /** Returns the top directory of the repository. */
-    static Path root() {
+    public static Path root() {
         return ROOT;
     }
 
     /** The exit code of a command, and what it printed. */
-    record Result(int exitCode, String output, String errors) {}
+    public record Result(int exitCode, String output, String errors) {}
 
     /**
      * Returns the command with these arguments. It does not inherit the variables for unibus in the environment of this
      * process.
      */
-    ProcessBuilder builder(List<String> arguments) {
+    public ProcessBuilder builder(List<String> arguments) {
         List<String> command =
                 new ArrayList<>(List.of(ROOT.resolve("bin/unibus").toString()));
         command.addAll(arguments);
@@ -59,7 +59,7 @@ final class Unibus {
         return builder;
     }
 
-    static Path jar() {
+    public static Path jar() {
         return ROOT.resolve("node/target/unibus.jar");
     }
 
@@ -67,7 +67,7 @@ final class Unibus {
      * Runs a command that only prepares a test in this process, requires its success, and returns its output. The command sees the
      * environment of this process, so its arguments must name all paths.
      */
-    static String runInProcess(String... arguments) {
+    public static String runInProcess(String... arguments) {
         // A test may have loaded SQLite through its driver, and the command's second copy would crash this process.
         // With a path that has no library, both use the copy of the driver.
         System.getProperties().putIfAbsent("org.sqlite.lib.path", ROOT.toString());
@@ -77,12 +77,12 @@ final class Unibus {
     }
 
     /** Runs a command to its end. */
-    Result run(String... arguments) {
+    public Result run(String... arguments) {
         return run(builder(List.of(arguments)), HangLimit.DURATION);
     }
 
     /** Runs a command to its end. */
-    Result run(ProcessBuilder builder, Duration limit) {
+    public Result run(ProcessBuilder builder, Duration limit) {
         try {
             Path output = Files.createTempFile(logs, "command-", ".out");
             Path errors = Files.createTempFile(logs, "command-", ".err");

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /** Keeps all changes of the allowlist, and checks the allowlist after them. Thread-safe. */
-final class UserLedger {
+public final class UserLedger {
     private final ConcurrentMap<Endpoint, Entry> entries = new ConcurrentHashMap<>();
 
     /**
@@ -22,7 +22,7 @@ final class UserLedger {
      */
     private record Entry(boolean addition, boolean revocationBegun, Optional<Long> revokedAt) {}
 
-    void added(Endpoint endpoint, boolean acknowledged) {
+    public void added(Endpoint endpoint, boolean acknowledged) {
         entries.put(endpoint, new Entry(acknowledged, false, Optional.empty()));
     }
 
@@ -41,7 +41,7 @@ final class UserLedger {
         return revocations;
     }
 
-    int size() {
+    public int size() {
         return entries.size();
     }
 

@@ -11,18 +11,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Threads of a test, one for each piece of work; a failure of any is a failure of the test. */
-final class Workers implements AutoCloseable {
+public final class Workers implements AutoCloseable {
     private static final Duration LIMIT = TierLimit.ofSeconds(30);
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> work = new ArrayList<>();
 
-    void begin(Runnable task) {
+    public void begin(Runnable task) {
         work.add(threads.submit(task));
     }
 
     /** Fails when a worker has failed. */
-    void requireNoFailure() {
+    public void requireNoFailure() {
         for (Future<?> future : work) {
             if (future.isDone()) {
                 awaitEnd(future, Duration.ZERO);
@@ -30,11 +30,11 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    void awaitEnd() {
+    public void awaitEnd() {
         awaitEnd(LIMIT);
     }
 
-    void awaitEnd(Duration limit) {
+    public void awaitEnd(Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         work.forEach(future -> awaitEnd(future, Duration.ofNanos(deadline - System.nanoTime())));
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * <p>A write gap is the longest time between two acknowledged writes of one client that writes all the time, through a
  * node that the fault does not affect; the worst of these clients counts.
  */
-final class Workload implements AutoCloseable {
+public final class Workload implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Pace BESIDE_PEERS = new Pace(Duration.ofMillis(600), Duration.ofSeconds(2));
     private static final Duration END_LIMIT = TierLimit.ofSeconds(60);
@@ -68,12 +68,12 @@ final class Workload implements AutoCloseable {
     }
 
     /** Sets the clients to work on a cluster, which must be ready. */
-    static Workload on(Cluster cluster, int clients, Random random) {
+    public static Workload on(Cluster cluster, int clients, Random random) {
         return on(cluster, clients, Pace.fixed(Settings.pause()), random);
     }
 
     /** Sets a few slow clients to work, which leave time on two processors for a {@link PeerWorkload} and for nodes that start. */
-    static Workload besidePeers(Cluster cluster, Random random) {
+    public static Workload besidePeers(Cluster cluster, Random random) {
         return on(cluster, cluster.size(), BESIDE_PEERS, random);
     }
 
@@ -96,7 +96,7 @@ final class Workload implements AutoCloseable {
     }
 
     /** Puts further users on the allowlist, if the cluster is a secured one. */
-    void admit(List<Identity> members) {
+    public void admit(List<Identity> members) {
         if (cluster.isSecured()) {
             cluster.addMembers(admin, members);
             members.forEach(member -> users.added(member.endpoint(), true));
@@ -134,7 +134,7 @@ final class Workload implements AutoCloseable {
      * Adds two clients for each node. The two change the key of a room of theirs at the same time, and one of them asks
      * that node first.
      */
-    Workload withRaces() {
+    public Workload withRaces() {
         for (ClusterNode node : cluster.nodes()) {
             Circle race = new Circle(List.of(identity(random), identity(random)), new Ledgers());
             races.add(race);
@@ -160,15 +160,15 @@ final class Workload implements AutoCloseable {
         return !stopped;
     }
 
-    Cluster cluster() {
+    public Cluster cluster() {
         return cluster;
     }
 
-    History history() {
+    public History history() {
         return history;
     }
 
-    UserLedger users() {
+    public UserLedger users() {
         return users;
     }
 
@@ -204,12 +204,12 @@ final class Workload implements AutoCloseable {
         return identities.stream().map(Identity::endpoint).toList();
     }
 
-    int rooms() {
+    public int rooms() {
         return ledgers().mapToInt(Ledgers::size).sum();
     }
 
     /** Returns how many changes of rooms were refused. The comparisons look for each of them. */
-    int refusals() {
+    public int refusals() {
         return ledgers().mapToInt(Ledgers::refusals).sum();
     }
 
@@ -222,12 +222,12 @@ final class Workload implements AutoCloseable {
         return Set.copyOf(endpoints(steady));
     }
 
-    List<SteadyWriter> writers() {
+    public List<SteadyWriter> writers() {
         return writers;
     }
 
     /** Waits until each of these nodes has acknowledged a change after this call. */
-    void awaitWrites(List<ClusterNode> nodes, String when) {
+    public void awaitWrites(List<ClusterNode> nodes, String when) {
         long now = System.nanoTime();
         for (ClusterNode node : nodes) {
             MomentSeries acknowledged = writers.get(node.number() - 1).acknowledgements();
@@ -247,18 +247,18 @@ final class Workload implements AutoCloseable {
     }
 
     /** Fails when a client has failed. */
-    void requireAtWork() {
+    public void requireAtWork() {
         workers.requireNoFailure();
     }
 
     /** Tells all clients to stop, and returns when they have had their last answer. */
-    void stop() {
+    public void stop() {
         stopped = true;
         workers.awaitEnd(END_LIMIT);
     }
 
     /** Prints what the stopped clients saw, and fails if the {@link Judge} finds a violation. */
-    void judge() {
+    public void judge() {
         Timeline.print("%d requests, %d rooms, %d refused changes, %d users, latest yes to a revoked user after %d ms"
                 .formatted(
                         history.operations().size(),

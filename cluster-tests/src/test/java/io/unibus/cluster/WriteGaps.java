@@ -11,13 +11,13 @@ import java.util.TreeMap;
  * The longest times without an acknowledged write around faults. Each fault counts with the worst of the steady writers
  * whose nodes it left alone: from its beginning until it was undone, and from then until all nodes were ready.
  */
-final class WriteGaps {
+public final class WriteGaps {
     private static final String LASTED = ", while it lasted";
     private static final String RETURN = ", at the return";
 
     private final Map<String, List<Duration>> byKind = new TreeMap<>();
 
-    static WriteGaps of(Workload workload) {
+    public static WriteGaps of(Workload workload) {
         WriteGaps gaps = new WriteGaps();
         for (Fault fault : workload.history().faults()) {
             List<MomentSeries> writers = workload.writers().stream()
@@ -41,7 +41,7 @@ final class WriteGaps {
         byKind.computeIfAbsent(name, first -> new ArrayList<>()).add(worst);
     }
 
-    void print() {
+    public void print() {
         System.out.printf("  write gap, ms        %9s %9s %7s%n", "median", "maximum", "faults");
         byKind.forEach((name, gaps) -> {
             List<Duration> sorted = new ArrayList<>(gaps);

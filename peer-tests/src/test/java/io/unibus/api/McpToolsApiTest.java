@@ -40,7 +40,7 @@ final class McpToolsApiTest {
             describe(tool, "outputSchema", "has ", lines);
             api.put(tool.requiredText("name"), lines);
         }
-        ApiManual guide = ApiManual.parse(Files.readString(Path.of("../docs/guides/mcp-rooms.md")), "none", "");
+        ApiManual guide = ApiManual.parse(Files.readString(Path.of("../docs/guides/mcp.md")), "none", "");
 
         ApiList.assertListed("mcp-tools.txt", api, guide.shownOf(api));
     }

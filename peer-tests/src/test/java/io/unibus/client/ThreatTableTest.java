@@ -2,6 +2,8 @@ package io.unibus.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.queue.EvilQueueTest;
+import io.unibus.client.run.QuestionPromisesTest;
 import io.unibus.testsupport.PartTable;
 import java.io.IOException;
 import java.nio.file.Files;

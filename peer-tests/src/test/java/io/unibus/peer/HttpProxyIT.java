@@ -42,7 +42,7 @@ final class HttpProxyIT {
             String right = "http://a:b@" + proxy.url().getAuthority();
 
             assertThat(run(right.replace(":b@", ":mistyped@"), "join " + invitation))
-                    .contains("407")
+                    .contains("407", proxy.url().getAuthority(), "add bus.test to NO_PROXY")
                     .doesNotContain("mistyped");
             for (String command :
                     List.of("join " + invitation, "room create one", "send --transport websocket one hello")) {

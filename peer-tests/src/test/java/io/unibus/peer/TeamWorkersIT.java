@@ -77,11 +77,16 @@ final class TeamWorkersIT {
         jobs.work("report", job -> ticks.add(job.tick()));
         jobs.submit("report", "").await(HangLimit.DURATION);
 
-        Instant first = jobs.schedule("often", "* * * * * *", ZoneOffset.UTC, JobRequest.to("report"))
+        Instant before = Instant.now();
+        // By the time of the answer, the first tick may have passed.
+        Instant next = jobs.schedule("often", "* * * * * *", ZoneOffset.UTC, JobRequest.to("report"))
                 .next();
 
         assertThat(ticks.take()).isEmpty();
-        assertThat(ticks.poll(HangLimit.DURATION.toSeconds(), TimeUnit.SECONDS)).contains(first);
+        assertThat(ticks.poll(HangLimit.DURATION.toSeconds(), TimeUnit.SECONDS))
+                .hasValueSatisfying(tick -> assertThat(tick)
+                        .isBetween(before, next)
+                        .isEqualTo(Instant.ofEpochSecond(tick.getEpochSecond())));
     }
 
     @Test

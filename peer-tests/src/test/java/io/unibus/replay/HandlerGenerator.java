@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /**
  * Makes a small handler from a seed, together with all that will go wrong for it. Each handler obeys the guides, apart from the mistakes
- * for which its job must fail. Each use of {@code isForFake} is a difference that {@code testing-bots.md} lists.
+ * for which its job must fail. Each use of {@code isForFake} is a difference that {@code testing.md} lists.
  */
 final class HandlerGenerator {
     private static final int MAX_DEPTH = 2;

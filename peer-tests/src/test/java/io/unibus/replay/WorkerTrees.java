@@ -2,11 +2,11 @@ package io.unibus.replay;
 
 import io.unibus.client.NpmDirectory;
 import io.unibus.testing.TestBus;
+import io.unibus.testsupport.ExecutableScripts;
 import io.unibus.testsupport.HangLimit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,11 +52,10 @@ public final class WorkerTrees {
 
     /** Writes a command that runs a class from the {@code CLASSPATH}. */
     public static String writeScript(Path script, String mainClass) throws IOException {
-        Files.writeString(
-                script,
-                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" $COMPILER_OPTIONS -XX:+UseSerialGC %s \"$@\"\n"
-                        .formatted(mainClass));
-        return Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"))
+        return ExecutableScripts.write(
+                        script,
+                        "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" $COMPILER_OPTIONS -XX:+UseSerialGC %s \"$@\"\n"
+                                .formatted(mainClass))
                 .toString();
     }
 

@@ -22,15 +22,14 @@ final class PromiseTableTest {
     private static final List<String> PAGES = List.of(
             "README.md",
             "docs/internals/formats.md",
-            "docs/reference/call-guarantees.md",
-            "docs/reference/client-guarantees.md",
+            "docs/reference/guarantees.md",
             "docs/reference/compatibility.md");
 
     /** These sections only say what their pages are about. */
     private static final List<String> INTRODUCTIONS = List.of(
             "[docs/internals/formats.md: Format versions]",
-            "[docs/reference/call-guarantees.md: Guarantees of calls]",
-            "[docs/reference/client-guarantees.md: Guarantees and threads of the client library]");
+            "[docs/reference/guarantees.md: Guarantees of calls]",
+            "[docs/reference/guarantees.md: Guarantees and threads of the client library]");
 
     private record Promise(String section, String test, String quotation) {}
 

@@ -66,7 +66,7 @@ final class EchoBotIT {
     void manualShowsOnlyThisCode() throws IOException {
         String source = Files.readString(Path.of("src/test/java/io/unibus/testing/EchoBotIT.java"))
                 .indent(-4);
-        String page = Files.readString(Path.of("../docs/guides/testing-bots.md"));
+        String page = Files.readString(Path.of("../docs/guides/testing.md"));
 
         assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(page).results())
                 .isNotEmpty()

@@ -54,14 +54,14 @@ final class GuidesIT {
     void calls() throws Exception {
         run("calls.md", "serve(\"greet\"", "Hello, Alice\n");
         run("calls.md", "serve(\"ask\"", "You asked: Why?");
-        run("two-way-calls.md", "serve(\"echo\"", "one\nlast\n");
+        run("calls.md", "serve(\"echo\"", "one\nlast\n");
     }
 
     /** Only compiles the examples that run until a signal, or that write the user's default profile. */
     @Test
     void workersAndJoining() throws Exception {
         GuideExample.compile("workers.md", "drainOnClose", directory);
-        GuideExample.compile("joining.md", "BusJoiner", directory);
+        GuideExample.compile("members.md", "BusJoiner", directory);
     }
 
     @Test
@@ -75,8 +75,8 @@ final class GuidesIT {
         run("job-retries.md", ".attempts(", "");
         awaitValue(6, () -> jobs.list(Set.of(JobPhase.DONE), 10).size());
 
-        run("job-schedules.md", ".delay(", "");
-        run("job-schedules.md", ".schedule(", "");
+        run("jobs.md", ".delay(", "");
+        run("jobs.md", ".schedule(", "");
         assertThat(jobs.list(Set.of(JobPhase.DELAYED, JobPhase.WAITING), 10)).hasSize(2);
         assertThat(jobs.schedules()).map(JobSchedule::zone).containsExactly("Europe/Berlin");
         assertThatThrownBy(() -> jobs.submit("charge", "17").await(HangLimit.DURATION))
@@ -95,7 +95,7 @@ final class GuidesIT {
         Path data = Files.writeString(directory.resolve("data.csv"), "a,b\n".repeat(250_000));
 
         run("files.md", "FileUpload", "5\n");
-        run("large-jobs.md", "replyWith", "");
+        run("files.md", "replyWith", "");
 
         assertThat(directory.resolve("copy.pdf")).hasContent("sales");
         assertThat(Files.mismatch(directory.resolve("copy.csv"), data)).isEqualTo(-1);
@@ -103,13 +103,13 @@ final class GuidesIT {
 
     @Test
     void flowsOutputAndValues() throws Exception {
-        run("job-output.md", "job.emit", "high tide ");
+        run("job-steps.md", "job.emit", "high tide ");
         run("job-flows.md", "job.spawn", "HIGH TIDE\n");
         run("job-flows.md", "job.first", "");
         JobHandle discount = client.room("team.jobs").jobs().submit("discount", "");
         discount.signal("override", "yes");
         assertThat(discount.await(HangLimit.DURATION).text()).isEqualTo("yes");
-        run("values.md", "values.put", "large\n");
+        run("job-flows.md", "values.put", "large\n");
     }
 
     private void run(String page, String text, String expectedOutput) throws Exception {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the Java hook of {@code docs/guides/tracing.md} with OpenTelemetry. */
+/** Runs the Java hook of {@code docs/guides/workers.md} with OpenTelemetry. */
 final class TracingGuideIT {
     private static final String SOURCE = """
             package io.unibus.testing;
@@ -66,8 +66,8 @@ final class TracingGuideIT {
     }
 
     private static OperationHook hookOfPage(Tracer tracer, Path directory) throws Exception {
-        String block =
-                Files.readString(Path.of("../docs/guides/tracing.md")).replaceFirst("(?s).*?```java\n(.*?)```.*", "$1");
+        String block = Files.readString(Path.of("../docs/guides/workers.md"))
+                .replaceFirst("(?s).*?```java\n(TextMapPropagator.*?)```.*", "$1");
         Path source = Files.writeString(directory.resolve("TracingExample.java"), SOURCE.replace("BLOCK", block));
         String classPath = System.getProperty("java.class.path");
         assertThat(ToolProvider.getSystemJavaCompiler()

@@ -241,6 +241,12 @@ final class GatewayApiIT {
         alice.ask("progress", stream + ",'text':'half'");
         alice.ask("steps.store", stream + ",'name':'a','text':'one'");
         alice.ask("steps.store", stream + ",'name':'b','data':'AA'");
+        assertThat(alice.ask("steps.store", stream + ",'name':'a','text':'one','echo':false")
+                        .fields())
+                .containsOnlyKeys("type");
+        assertThat(alice.ask("steps.store", stream + ",'name':'a','text':'two','echo':false")
+                        .text("text"))
+                .contains("one");
         alice.ask("steps.find", stream + ",'name':'a'");
         assertThat(alice.ask("steps.find", stream + ",'name':'c'").object("value"))
                 .isEmpty();

@@ -453,11 +453,13 @@ class HttpGatewayIT {
                         .err())
                 .contains("not a loopback address");
         assertThat(file).doesNotExist();
-        Files.writeString(file, "\"0123456789abcdef\"\r\n", UTF_16);
+        Files.writeString(file, "\ufeff\"0123456789abcdef\"\r\n");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
         assertThatThrownBy(() -> TokenFile.open(file)).hasMessageContaining("chmod 600");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
         assertThat(TokenFile.open(file)).isNotNull();
+        Files.writeString(file, "0123456789abcdef", UTF_16);
+        assertThatThrownBy(() -> TokenFile.open(file)).hasMessageEndingWith("save it as UTF-8");
         Files.writeString(file, "short");
         assertThatThrownBy(() -> TokenFile.open(file))
                 .hasMessageContaining("16 to")

@@ -14,6 +14,7 @@ import io.unibus.client.call.OutgoingCall;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.RoomNames;
 import io.unibus.gateway.stdio.StdioServer;
 import io.unibus.gateway.view.Content;
 import io.unibus.node.TestNode;
@@ -490,6 +491,17 @@ final class StdioGatewayIT {
         alice.ask("rooms.delete", "'room':'managed'");
         assertThat(alice.errorCode(alice.begin("rooms.join", "'room':'managed'")))
                 .isEqualTo("room-not-found");
+    }
+
+    @Test
+    void roomThatWasFoundByItsSubjectIsNotLookedUpAgainByItsId() throws Exception {
+        roomWithBob("known", false);
+        RoomNames names = new RoomNames();
+        BusRoom found = names.find(bob, "known");
+
+        assertThat(names.find(bob, found.id().value())).isSameAs(found);
+        names.forget(found.id());
+        assertThat(names.find(bob, found.id().value())).isNotSameAs(found);
     }
 
     @Test

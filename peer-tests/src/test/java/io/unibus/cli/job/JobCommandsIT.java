@@ -65,6 +65,18 @@ final class JobCommandsIT {
     }
 
     @Test
+    void endedJobShowsNoLimitOfAttemptsThatItHasNotReached() {
+        JobHandle job = jobs.submit(JobRequest.to("untaken").attempts(7));
+        assertThat(succeed("job show queue " + job.id()).replaceAll(" +", " ").lines())
+                .contains("ATTEMPTS 0/7");
+
+        job.cancel();
+
+        assertThat(succeed("job show queue " + job.id()).replaceAll(" +", " ").lines())
+                .contains("ATTEMPTS 0");
+    }
+
+    @Test
     void optionsReachTheJobAndNoGuestCancelsIt() {
         String id =
                 succeed("job submit queue later --at 2100-01-31T09:00+01:00 --priority -3 --group chat --time-limit 5m"

@@ -66,7 +66,9 @@ final class PipesIT {
     @Test
     void bytesThatAreNoUtf8ArriveUnchanged() {
         room("latin", "--history 1h");
-        succeeded(send("latin", "K\u00f6ln\nBonn\n"));
+        CommandRun sent = send("latin", "K\u00f6ln\nBonn\n");
+        assertThat(sent.exitCode()).isZero();
+        assertThat(sent.err()).contains("line 1 is sent unchanged", "save it as UTF-8");
 
         List<JsonObject> messages = listen("--until-end --json latin")
                 .lines()
@@ -85,7 +87,10 @@ final class PipesIT {
         String mark = "\u00ef\u00bb\u00bf";
 
         succeeded(send("marked --json", mark + "{\"text\":\"a\"}\r\n \r\n" + mark + "{\"text\":\"b\"}"));
-        succeeded(send("marked", "\u00ff\u00fec\0\r\0\n\0"));
+        succeeded(send("marked", mark + "c\r\n"));
+        CommandRun utf16 = send("marked", "\u00ff\u00fe`O}Y\n\0");
+        assertThat(utf16.exitCode()).isEqualTo(2);
+        assertThat(utf16.err()).contains("line 1 is not sent", "save it as UTF-8");
         succeeded(send("marked --type application/octet-stream", mark + "d"));
 
         assertThat(listen("--until-end --raw marked")).isEqualTo("a\nb\nc\n" + mark + "d\n");

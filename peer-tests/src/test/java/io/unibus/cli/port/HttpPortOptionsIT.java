@@ -22,6 +22,8 @@ final class HttpPortOptionsIT {
                             "is a TCP port",
                             "connect team agent --balance",
                             "leave out --balance",
+                            "connect team agent --any-origin",
+                            "leave out --any-origin",
                             "expose team agent 127.0.0.1:1 --a2a",
                             "must be a URL",
                             "expose team web http://127.0.0.1:1/?key=1",

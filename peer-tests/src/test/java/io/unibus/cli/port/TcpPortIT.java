@@ -67,6 +67,7 @@ final class TcpPortIT {
     private List<BusRoom> rooms = team;
     private String name = "";
     private int port;
+    private boolean admitsAnyOrigin;
 
     private record Ends(Socket client, Socket server) {}
 
@@ -224,6 +225,32 @@ final class TcpPortIT {
     }
 
     @Test
+    void requestOfAForeignWebPageReachesTheServerOnlyIfAnyOriginMay() throws Exception {
+        ServerSocket server = exposeAndListen(offer());
+        Ends page = request(server, "https://example.com");
+        assertReset(page.client);
+        assertReset(page.server);
+        awaitLog("--any-origin");
+        assertThat(request(server, "app://local").server.getInputStream().read())
+                .isEqualTo('P');
+
+        admitsAnyOrigin = true;
+        listen();
+        assertThat(request(server, "https://example.com")
+                        .server
+                        .getInputStream()
+                        .read())
+                .isEqualTo('P');
+    }
+
+    private Ends request(ServerSocket server, String origin) throws IOException {
+        Ends ends = connect(server);
+        String head = "POST / HTTP/1.1\r\nHost: 127.0.0.1:" + port + "\r\nOrigin: " + origin + "\r\n\r\n";
+        ends.client.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+        return ends;
+    }
+
+    @Test
     void stoppedServerIsReported() throws Exception {
         exposeAndListen(offer()).close();
         assertRefused("accepts no connection");
@@ -334,7 +361,7 @@ final class TcpPortIT {
         BusRoom room = rooms.get(2);
         await(() -> offers() > 0);
         RemotePort remote = RemotePort.find(room, name, List.of(from), state, log::add);
-        port = own(TcpListener.start(LoopbackAddress.parse("127.0.0.1:0"), remote, log::add))
+        port = own(TcpListener.start(LoopbackAddress.parse("127.0.0.1:0"), remote, admitsAnyOrigin, log::add))
                 .address()
                 .socketAddress()
                 .getPort();

@@ -278,6 +278,6 @@ final class RightsIT {
     }
 
     private CommandRun run(String words) {
-        return CommandRun.of(words.replace("DIR", directory.toString()));
+        return CommandRun.of(words.replace("DIR/", directory + "/"));
     }
 }

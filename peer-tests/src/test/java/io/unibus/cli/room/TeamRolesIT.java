@@ -12,6 +12,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.testsupport.HangLimit;
+import java.time.ZoneOffset;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -51,6 +52,22 @@ final class TeamRolesIT {
         assertThat(succeed("bob", "job submit shop mail again --key order-1").out())
                 .contains(order.id());
         succeed("bob", "job cancel shop " + order.id());
+    }
+
+    @Test
+    void removalNamesTheJobsAndSchedulesThatStay() {
+        BusRoom queue = scene.queue("left", SIZE);
+        JobHandle own = queue.jobs().submit(JobRequest.to("mail"));
+        queue.jobs().schedule("ours", "0 0 1 1 *", ZoneOffset.UTC, JobRequest.to("mail"));
+        BusRoom ofBob = scene.roomOfBob(queue);
+        JobHandle left = ofBob.jobs().submit(JobRequest.to("mail"));
+        ofBob.jobs().schedule("yearly", "0 0 1 1 *", ZoneOffset.UTC, JobRequest.to("mail"));
+
+        for (String words : new String[] {"left Bob", "left* " + scene.endpointOfBob()}) {
+            assertThat(succeed("alice", "room remove " + words).err())
+                    .contains("stay in left: " + left.id() + ";", "stay in left: yearly;")
+                    .doesNotContain(own.id(), "ours");
+        }
     }
 
     @Test

@@ -64,7 +64,7 @@ final class BusDialerTest {
     }
 
     @Test
-    void onlyTheWebSocketIsTriedThroughTheProxyAndThenDirectly() {
+    void onlyTheWebSocketIsTriedThroughTheProxyAndNeverDirectly() {
         HttpProxy proxy = new HttpProxy(InetSocketAddress.createUnresolved("p.invalid", 1), Optional.of("secret"));
         BusDialer proxied =
                 new BusDialer(EnumSet.allOf(BusTransport.class), Optional.empty(), url -> Optional.of(proxy));
@@ -73,7 +73,8 @@ final class BusDialerTest {
                 .isThrownBy(() -> proxied.connect(SERVERS, attempt -> {
                     throw new ConnectException("no");
                 }))
-                .withMessage("%s (no), %s through the proxy p.invalid:1 (no), %s (no)", PORT, WEB_SOCKET, WEB_SOCKET);
+                .withMessage("%s (no), %s (no; %s)", PORT, WEB_SOCKET, proxy.advice(WEB_SOCKET))
+                .withMessageContainingAll("p.invalid:1", "add a.invalid to NO_PROXY");
     }
 
     @Test

@@ -61,7 +61,7 @@ final class ScriptedClient {
 
     ScriptedClient(ClientRuntime runtime, boolean opensAll) {
         engine = new ClientEngine(new ClientEngine.Setup(
-                new EncryptedRoomCodec.FrameSigner(SELF.endpoint(), SELF::sign, new SecureRandom()),
+                EncryptedRoomCodec.FrameSigner.of(SELF.endpoint(), SELF::sign, new SecureRandom()),
                 (chain, link) -> {
                     throw new AssertionError("a room without encryption has no key");
                 },

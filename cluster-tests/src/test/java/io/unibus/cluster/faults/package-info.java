@@ -1,0 +1,5 @@
+/** The fault suite, random faults, and faults of calls and jobs. */
+@NullMarked
+package io.unibus.cluster.faults;
+
+import org.jspecify.annotations.NullMarked;
