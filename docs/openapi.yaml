@@ -1924,10 +1924,10 @@ components:
       properties:
         max_age:
           type: string
-          pattern: "^[0-9]{1,9}[smhd]$"
+          pattern: "^([0-9]{1,9}[smhd]|P[0-9DTHMS]+)$"
           description: >-
-            How long a message is kept: a whole number and `s`, `m`, `h` or `d` (24 hours), from `1m` to `3650d`. Answers use hours if
-            the age is whole hours, otherwise minutes or seconds.
+            How long a message is kept: a whole number and `s`, `m`, `h` or `d` (24 hours), or a duration of ISO 8601 such as `PT5M`,
+            from `1m` to `3650d`. Answers use hours if the age is whole hours, otherwise minutes or seconds.
         max_bytes:
           type: integer
           format: int64
