@@ -3,6 +3,7 @@
 import asyncio
 import os
 import signal
+import time
 
 import unibus
 from tests.harness import (
@@ -42,6 +43,19 @@ class StartTest(Test):
     async def test_silent_gateway_is_killed_after_the_timeout(self) -> None:
         with self.fails("gateway-timeout"):
             await unibus.connect(executable=script("sleep 600"), timeout=0.1)
+
+    @needs_private_gateway
+    @asynchronous
+    async def test_start_can_be_cancelled_at_each_moment(self) -> None:
+        launcher = script("sleep 600; exit")  # its child holds the pipes too
+        for turns in range(12):
+            connecting = asyncio.ensure_future(unibus.connect(executable=launcher))
+            for _ in range(turns):
+                await asyncio.sleep(0)
+            time.sleep(0.02)  # noqa: ASYNC251 - a stalled loop gives the launcher time for that child
+            connecting.cancel()
+            with self.assertRaises(asyncio.CancelledError):
+                await connecting
 
     @needs_private_gateway
     @asynchronous

@@ -61,7 +61,7 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
             os.set_blocking(theirs.fileno(), True)  # which a socket of gevent is not
             self._stdin, _ = await self._loop.create_unix_connection(asyncio.Protocol, sock=ours)
             # In a session of its own the gateway gets no Ctrl-C from the terminal, so the program can still use it while it ends.
-            await self._loop.subprocess_exec(
+            spawn = self._loop.subprocess_exec(
                 lambda: self,
                 *command,
                 stdin=theirs.fileno(),
@@ -70,6 +70,12 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
                 start_new_session=True,
                 env=environment,
             )
+            spawning = self._loop.create_task(spawn, name="unibus gateway start")
+            try:
+                await asyncio.shield(spawning)
+            except asyncio.CancelledError:  # asyncio would kill only the launcher, and then wait for the Java that has its pipes
+                await asyncio.wait([spawning])
+                raise
 
     async def stop(self) -> None:
         self._flush()
