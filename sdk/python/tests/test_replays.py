@@ -385,20 +385,25 @@ class DivergenceTest(JobTest):
     async def test_timer_that_only_a_hold_lets_fire_is_cured_by_the_pace(self) -> None:
         async def handler(job: IncomingJob) -> None:
             async def pay() -> None:
-                await job.step("prepare", lambda: asyncio.sleep(0.9))
+                await job.step("prepare", lambda: asyncio.sleep(1.4))
                 try:
-                    await asyncio.wait_for(job.step("card", reminded.wait), 0.8)
+                    await asyncio.wait_for(job.step("card", card), 0.8)
                 except asyncio.TimeoutError:
                     await self.act("invoice")
 
             async def remind() -> None:
-                await asyncio.sleep(1)
+                await asyncio.sleep(1.5)
+                await has_begun.wait()
                 await job.step("remind", reminded.set)
 
             await asyncio.gather(pay(), remind())
             await job.sleep("nap", 1)
 
-        reminded = asyncio.Event()
+        async def card() -> None:
+            has_begun.set()
+            await reminded.wait()
+
+        has_begun, reminded = asyncio.Event(), asyncio.Event()
         with patch("unibus._run_replay._MARGIN_SECONDS", TIMEOUT):
             await self.job.run(handler)
         self.assertEqual((self.effects, "pace" in [event.kind for event in self.events]), ([], True))

@@ -1,6 +1,6 @@
 package io.unibus.cluster;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.unibus.client.NpmDirectory;
@@ -23,6 +23,9 @@ public final class SdkTools {
 
     /** A whole suite can take more than ten minutes on a slow and loaded machine. Each of its tests has a limit of its own. */
     private static final Duration LIMIT = Duration.ofMinutes(20);
+
+    /** Runners of tests list their failures last, and the log of a build may keep only the beginning of a long message. */
+    private static final int SHOWN_CHARACTERS = 4_000;
 
     private final Scenario scenario;
     private boolean sharesGateways;
@@ -126,9 +129,11 @@ public final class SdkTools {
     public String run(ProcessBuilder builder) {
         Unibus.Result result = scenario.unibus().run(builder, LIMIT);
         String printed = result.output() + result.errors();
-        assertThat(result.exitCode())
-                .as("%s printed:%n%s", builder.command(), printed)
-                .isZero();
+        if (result.exitCode() != 0) {
+            System.out.println(printed);
+            String end = printed.substring(Math.max(0, printed.length() - SHOWN_CHARACTERS));
+            fail("%s exited with %d. Its output ends with:%n%s", builder.command(), result.exitCode(), end);
+        }
         return printed;
     }
 
