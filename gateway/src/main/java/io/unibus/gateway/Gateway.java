@@ -141,6 +141,15 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
+    /** Returns how many requests have ended so far that ran beside many others. */
+    public long overlappedRequests() {
+        return context.overlap().count();
+    }
+
+    public boolean isClosed() {
+        return context.isClosed().get();
+    }
+
     /** Opens a session, which its creator closes. */
     public GatewaySession open(Outlet outlet) {
         return open(outlet, Operations::find);

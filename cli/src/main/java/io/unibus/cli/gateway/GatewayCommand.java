@@ -109,7 +109,7 @@ public final class GatewayCommand extends BaseCommand implements IExitCodeGenera
     }
 
     private void serveHttp(LoopbackAddress address, Authenticator token) {
-        try (Gateway gateway = Gateway.start(Version.current(), this::connect);
+        try (Gateway gateway = BatchScheduling.watching(Gateway.start(Version.current(), this::connect));
                 LoopbackServer server =
                         LoopbackListener.start(address, HttpGateway.LIMITS, token, new HttpGateway(gateway))) {
             gateway.awaitConnection();
@@ -152,7 +152,7 @@ public final class GatewayCommand extends BaseCommand implements IExitCodeGenera
     private void serveStdio() {
         PrintStream protocol = System.out;
         System.setOut(System.err); // whatever a library prints must not get between the lines
-        try (Gateway gateway = Gateway.start(Version.current(), this::connectForProgram)) {
+        try (Gateway gateway = BatchScheduling.watching(Gateway.start(Version.current(), this::connectForProgram))) {
             StdioServer server = new StdioServer(gateway, InheritedInput.open(), new FailingOutput(protocol));
             Optional<ProgramProcess> program = ProgramProcess.find();
             program.ifPresent(ProgramSignals::leaveTo);

@@ -46,15 +46,26 @@ record ProcessStatus(char state, String group, String cpuTime, String foreground
                 .isPresent();
     }
 
-    /** Reads the fields 3, 5, 8, 14 and 15 of proc_pid_stat(5). The name before them may hold any character. */
+    /** Returns whether this process runs on Linux with the scheduling policy that all have by default. It is the field 41. */
+    static boolean hasNormalPolicy() {
+        return statFields(ProcessHandle.current().pid(), 41)
+                .filter(fields -> fields[38].equals("0"))
+                .isPresent();
+    }
+
+    /** Reads the fields 3, 5, 8, 14 and 15. */
     static Optional<ProcessStatus> fromProc(long pid) {
+        return statFields(pid, 15)
+                .map(fields ->
+                        new ProcessStatus(fields[0].charAt(0), fields[2], fields[11] + " " + fields[12], fields[5]));
+    }
+
+    /** Returns the fields of proc_pid_stat(5) from the third to a given one. The name before them may hold any character. */
+    private static Optional<String[]> statFields(long pid, int last) {
         try {
             String line = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
-            String[] fields = line.substring(line.lastIndexOf(')') + 1).strip().split(" ", 14);
-            return fields.length < 14
-                    ? Optional.empty()
-                    : Optional.of(new ProcessStatus(
-                            fields[0].charAt(0), fields[2], fields[11] + " " + fields[12], fields[5]));
+            String[] fields = line.substring(line.lastIndexOf(')') + 1).strip().split(" ", last - 1);
+            return fields.length < last - 1 ? Optional.empty() : Optional.of(fields);
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -105,10 +105,10 @@ final class SocketOptions {
                         ? CommandGuard.none()
                         : CommandGuard.start(temporary.map(TemporaryDirectory::socket));
                 SocketFile socket = bind(file, temporary);
-                Gateway gateway = Gateway.start(Version.current(), listener -> {
+                Gateway gateway = BatchScheduling.watching(Gateway.start(Version.current(), listener -> {
                     peer.complete(resolve.get());
                     return connect.apply(peer.join(), listener);
-                });
+                }));
                 SocketServer server = SocketServer.start(gateway, socket, settings)) {
             if (launcher.isPresent()) {
                 launcher.get().await(gateway, guard, () -> reportReady(file.toAbsolutePath(), out));

@@ -38,6 +38,7 @@ public record GatewayContext(
         UnstoredJobs unstored,
         SavedPositions savedPositions,
         PausedSearches searches,
+        RequestOverlap overlap,
         AtomicBoolean isClosed) {
     /** The number of writes that can wait for the node at once, and so share a frame. */
     private static final int WRITERS = 64;
@@ -64,6 +65,7 @@ public record GatewayContext(
                 new UnstoredJobs(),
                 new SavedPositions(),
                 new PausedSearches(System::nanoTime),
+                new RequestOverlap(),
                 new AtomicBoolean());
     }
 
@@ -88,6 +90,7 @@ public record GatewayContext(
                 unstored,
                 savedPositions,
                 searches,
+                overlap,
                 isClosed);
     }
 }

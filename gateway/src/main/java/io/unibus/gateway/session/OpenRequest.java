@@ -61,6 +61,7 @@ public final class OpenRequest {
     private final Executor cleaner;
     private final Runnable release;
     private final ItemWindow items;
+    private final long number;
     private final CompletableFuture<PartSink> sink = new CompletableFuture<>();
 
     @GuardedBy("this")
@@ -91,6 +92,7 @@ public final class OpenRequest {
         this.cleaner = cleaner;
         this.release = release;
         this.items = new ItemWindow(id, session.outlet(), session.gateway().limits(), this::abort);
+        this.number = session.gateway().overlap().begin();
     }
 
     public Json id() {
@@ -317,6 +319,7 @@ public final class OpenRequest {
             }
         }
         items.close();
+        gateway().overlap().end(number);
         session.ended(this);
         error.ifPresent(sink::completeExceptionally);
         // A program that has its answer may use the place at once. Only a request that was cut short keeps it while its
