@@ -454,7 +454,9 @@ public final class RoomDirectory {
         try {
             client.memory().leave(id);
         } catch (StateDirectoryException e) { // as on a full disk; the other rooms must end all the same
-            ClientLog.warn("the end of room {0} is not stored: {1}", id, e.getMessage());
+            if (!Thread.currentThread().isInterrupted()) { // or the client closes, and the next one finds the end
+                ClientLog.warn("the end of room {0} is not stored: {1}", id, e.getMessage());
+            }
         }
         client.members().chains().unload(id);
         client.listener().onRoomLeft(id);
