@@ -114,6 +114,14 @@ final class PythonSdkIT {
         theLibraryPassesItsExtendedTests();
     }
 
+    @Test
+    void onlyABusyGatewayHasTheBatchPolicy() {
+        tools.assumePython();
+        assumeTrue(Command.problemOf(List.of("chrt", "--batch", "0", "true")).isEmpty(), "this test needs Linux's chrt");
+
+        requirePassing("python3", List.of("batch_policy"));
+    }
+
     /** The pinned Python has pydantic, since the package {@code mcp} needs it. */
     @Test
     void modelsOfPydanticAreValues() {
