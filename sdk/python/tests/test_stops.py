@@ -106,6 +106,25 @@ class OldQueueTest(WorkerTest):
         self.assertEqual((finish["params"]["error"]["code"], finish["params"]["error"]["permanent"]), ("queue-not-upgraded", True))
 
 
+class FinishTest(WorkerTest):
+    @asynchronous
+    async def test_only_a_result_that_may_be_refused_asks_for_a_response(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> object:
+            return results[job.id]
+
+        results = {"none": None, "text": "ü", "json": [1], "typed": unibus.Content(b"", "no type"), "long": "x" * 70_000}
+        self.held_methods = {"finish"}
+        self.hello["limits"] |= {"line_bytes": 1 << 20, "request_bytes": 1 << 20}
+        async with self.gateway(), unibus.connect() as bus, (await bus.room("r")).work("s", handler):
+            asking = []
+            for name in results:
+                await self.give(name)
+                if "id" in (finish := await self.held.get()):
+                    asking.append(name)
+                    self.say(id=finish["id"], result={})
+        self.assertEqual((asking, set(self.fates.values())), (["typed", "long"], {"done"}))
+
+
 class ExitTest(WorkerTest):
     @contextlib.asynccontextmanager
     async def worker(self, code: str, *options: str) -> AsyncIterator[asyncio.subprocess.Process]:
