@@ -75,6 +75,7 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
                 await asyncio.shield(spawning)
             except asyncio.CancelledError:  # asyncio would kill only the launcher, and then wait for the Java that has its pipes
                 await asyncio.wait([spawning])
+                self.kill()
                 raise
 
     async def stop(self) -> None:

@@ -29,6 +29,7 @@ final class BatchScheduling {
     private long seenRequests;
     private int quietTicks = QUIET_TICKS;
     private int failures;
+    private boolean hasSucceeded;
     private boolean isBatch;
 
     BatchScheduling(PolicySetter policy) {
@@ -62,8 +63,9 @@ final class BatchScheduling {
         if (wantsBatch != isBatch || failures > 0) { // a failure may have changed some threads
             isBatch = wantsBatch;
             failures = policy.set(wantsBatch) ? 0 : failures + 1;
+            hasSucceeded |= failures == 0;
         }
-        return failures < MAX_FAILURES;
+        return hasSucceeded || failures < MAX_FAILURES;
     }
 
     private static boolean runChrt(boolean isBatch) throws InterruptedException {

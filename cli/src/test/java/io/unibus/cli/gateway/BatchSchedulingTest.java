@@ -31,10 +31,11 @@ class BatchSchedulingTest {
     @Test
     void aFailedChangeIsRepeatedUntilItSucceeds() throws InterruptedException {
         tick(50);
-        refusals = 2;
+        refusals = 6;
 
-        assertThat(tick(0, 0, 0, 0, 0, 0, 0, 0)).isTrue();
-        assertThat(changes).containsExactly(true, false, false, false);
+        assertThat(tick(new int[9])).isTrue();
+        tick(0, 0, 0);
+        assertThat(changes).containsExactly(true, false, false, false, false, false, false, false);
     }
 
     @Test
