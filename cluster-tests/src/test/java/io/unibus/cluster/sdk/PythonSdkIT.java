@@ -117,7 +117,8 @@ final class PythonSdkIT {
     @Test
     void onlyABusyGatewayHasTheBatchPolicy() {
         tools.assumePython();
-        assumeTrue(Command.problemOf(List.of("chrt", "--batch", "0", "true")).isEmpty(), "this test needs Linux's chrt");
+        assumeTrue(
+                Command.problemOf(List.of("chrt", "--batch", "0", "true")).isEmpty(), "this test needs Linux's chrt");
 
         requirePassing("python3", List.of("batch_policy"));
     }
