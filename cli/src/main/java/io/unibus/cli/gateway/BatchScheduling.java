@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Gives a gateway Linux's batch policy while it has many requests at once. A thread that is woken then lets the running one finish,
- * so both work on several requests in a row, which saves a sixth of the processor time. A quiet gateway keeps the normal policy,
+ * so both work on several requests in a row, which saves processor time. A quiet gateway keeps the normal policy,
  * since lone calls on a busy host would take twice as long. Used by one thread, which ends with the gateway.
  */
 final class BatchScheduling {
