@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -134,9 +135,7 @@ final class BusTransportIT {
                 FullTier.requireWithin("the connection", Duration.ofNanos(System.nanoTime() - begin), limitsOfAllPorts);
                 for (URI port : ports) {
                     try (Socket givenUp = silent.accept()) {
-                        assertThat(givenUp.getInputStream().read())
-                                .as("%s", port)
-                                .isEqualTo(-1);
+                        assertThat(endsWithoutAByte(givenUp)).as("%s", port).isTrue();
                     }
                 }
 
@@ -173,6 +172,15 @@ final class BusTransportIT {
             assertThatExceptionOfType(UnreachableException.class)
                     .isThrownBy(builder(front.url()).onlyNatsPort()::connect)
                     .withMessageNotContaining("ws:");
+        }
+    }
+
+    /** The client closes a connection that has lost the race, and jnats resets one whose own limit is over first. */
+    private static boolean endsWithoutAByte(Socket socket) throws IOException {
+        try {
+            return socket.getInputStream().read() < 0;
+        } catch (SocketException reset) {
+            return true;
         }
     }
 
