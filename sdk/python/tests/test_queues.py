@@ -1,7 +1,9 @@
 import asyncio
 import dataclasses
 import functools
+import gc
 import pickle
+import weakref
 from datetime import datetime, timezone
 
 import unibus
@@ -43,6 +45,19 @@ class QueueTest(BusTest):
         self.assertEqual([each.delayed for each in (await self.mine.stats()).services if each.service == "later"], [1])
         self.assertEqual([await job.cancel(), await job.cancel()], [True, False])
         self.assertEqual([each.id for each in await self.mine.jobs("cancelled", limit=1)], [job.id])
+
+    @asynchronous
+    async def test_plain_job_is_freed_without_a_collection_of_cycles(self) -> None:
+        parts: list[weakref.ref[object]] = []
+
+        async def handler(job: unibus.IncomingJob) -> None:
+            parts.extend(map(weakref.ref, [asyncio.current_task(), job._attempt.run, job._attempt.run.host]))
+
+        gc.disable()
+        self.addCleanup(gc.enable)
+        async with self.theirs.work("plain", handler):
+            await (await self.mine.submit("plain")).result()
+        await eventually(lambda: [part() for part in parts] == [None, None, None])
 
     @asynchronous
     async def test_wrong_options_name_their_cause(self) -> None:

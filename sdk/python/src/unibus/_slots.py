@@ -6,6 +6,7 @@ import asyncio
 import contextlib
 import contextvars
 import logging
+import weakref
 from collections.abc import Iterator
 
 from ._wire import Json
@@ -14,7 +15,8 @@ _log = logging.getLogger("unibus")
 
 _PATIENCE_SECONDS = 2.0  # spares handlers whose results are about to come
 
-_slot: contextvars.ContextVar[tuple[SlotWatch, asyncio.Task[object]]] = contextvars.ContextVar("slot")
+_slot: contextvars.ContextVar[tuple[SlotWatch, weakref.ref[asyncio.Task[object]]]] = contextvars.ContextVar("slot")
+"""The task holds its context, so only a collection of cycles would free a job if the context held the task."""
 
 
 class SlotWatch:
@@ -31,7 +33,7 @@ class SlotWatch:
     def enter(self) -> None:
         """Marks the current task as a handler, for the tasks and threads that it starts too."""
         if task := asyncio.current_task():
-            _slot.set((self, task))
+            _slot.set((self, weakref.ref(task)))
             task.add_done_callback(lambda ended: self.count(ended, 0))
 
     def count(self, handler: asyncio.Task[object], change: int) -> None:
@@ -58,10 +60,10 @@ class SlotWatch:
 def waiting_for(room: str, service: str) -> Iterator[None]:
     """Surrounds the wait for a job, on the event loop of the bus that waits."""
     slot = _slot.get(None)
-    if slot is None or (room, service) != (slot[0].room, slot[0].service):
+    if slot is None or (room, service) != (slot[0].room, slot[0].service) or (handler := slot[1]()) is None:
         yield
         return
-    watch, handler = slot
+    watch = slot[0]
 
     def count(change: int) -> None:
         with contextlib.suppress(RuntimeError):  # the handler's loop, which may be another, is closed
