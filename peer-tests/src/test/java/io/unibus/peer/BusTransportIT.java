@@ -175,7 +175,7 @@ final class BusTransportIT {
         }
     }
 
-    /** The client closes a connection that has lost the race, and jnats resets one whose own limit is over first. */
+    /** Accepts a reset too, with which jnats ends a connection whose own time limit is over before the race. */
     private static boolean endsWithoutAByte(Socket socket) throws IOException {
         try {
             return socket.getInputStream().read() < 0;
