@@ -7,7 +7,7 @@ from datetime import date
 
 import unibus
 
-app = unibus.App(os.environ.get("QUEUE", "shop.jobs"))
+app = unibus.App(os.environ.get("QUEUE", "shop.jobs"), timeout="2m")  # the first submission starts a gateway
 
 THREADS = 40  # more than any pool of Python has
 _all_threads = threading.Barrier(THREADS)

@@ -27,7 +27,7 @@ class WorkerTest(BusTest):
     @asynchronous
     async def test_each_failed_attempt_is_logged_once_with_its_verdict(self) -> None:
         await self.bob.create_room("failing.jobs", history=unibus.Retention(max_bytes=16 << 20), queue=True)
-        app = unibus.App("failing.jobs")
+        app = unibus.App("failing.jobs", timeout="2m")
         self.addCleanup(app.close)
 
         @app.task(attempts=2, backoff="10ms", time_limit="1s")

@@ -30,7 +30,8 @@ test('an app connects at its first use, and runs its tasks with their policies, 
   });
   app.task('report', { cron: '30 2 * * *', zone: 'Europe/Berlin' }, () => {});
 
-  await assert.rejects(flaky.submit(), { code: 'room-not-found', mayBeStored: false, message: /unibus room create tasks.shop --queue/ });
+  const first = flaky.submit({}, { timeoutMs: 0 }); // starts the gateway
+  await assert.rejects(first, { code: 'room-not-found', mayBeStored: false, message: /unibus room create tasks.shop --queue/ });
   const queue = await alice.createRoom('tasks.shop', { queue: true, history: SMALL });
   const tags = { 'scheduled-by': 'code' };
   await queue.schedule('flaky', { service: 'flaky', cron: '* * * * * *', tags });
