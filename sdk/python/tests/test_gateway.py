@@ -12,10 +12,24 @@ from tests.harness import (
     Test,
     asynchronous,
     needs_private_gateway,
+    program,
     script,
     watched_launcher,
 )
 from tests.test_calls import Endless
+
+ENDS_WHILE_CONNECTING = """
+import asyncio, sys, unibus
+from concurrent.futures import ThreadPoolExecutor
+
+async def main(turns):
+    connecting = asyncio.ensure_future(unibus.connect(executable=sys.argv[1]))
+    for _ in range(turns):
+        await asyncio.sleep(0)
+
+with ThreadPoolExecutor(12) as pool:
+    list(pool.map(asyncio.run, map(main, range(12))))
+"""
 
 
 class StartTest(Test):
@@ -56,6 +70,12 @@ class StartTest(Test):
             connecting.cancel()
             with self.assertRaises(asyncio.CancelledError):
                 await connecting
+
+    @needs_private_gateway
+    @asynchronous
+    async def test_program_can_end_at_each_moment_of_the_start(self) -> None:
+        async with program("-c", ENDS_WHILE_CONNECTING, script("cat >/dev/null; exit")) as ending:
+            self.assertEqual(await ending.wait(), 0)
 
     @needs_private_gateway
     @asynchronous

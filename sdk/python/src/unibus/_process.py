@@ -21,6 +21,7 @@ from ._transport import EXIT_SECONDS, Transport, keep_from_children, whole_lines
 _log = logging.getLogger("unibus.gateway")
 
 _LAST_WORDS_SECONDS = 0.2
+_SPAWN_SECONDS = 2.0
 _STDOUT, _STDERR = 1, 2
 
 
@@ -74,6 +75,8 @@ class GatewayProcess(Transport, asyncio.SubprocessProtocol):
             try:
                 await asyncio.shield(spawning)
             except asyncio.CancelledError:  # asyncio would kill only the launcher, and then wait for the Java that has its pipes
+                # If the end of `asyncio.run` has cancelled the spawn too, asyncio waits for pipes that it will never connect.
+                self._loop.call_later(_SPAWN_SECONDS, spawning.cancel)
                 await asyncio.wait([spawning])
                 self.kill()
                 raise
